@@ -312,13 +312,13 @@ fn ended(outcome: Outcome, symptom: &str) -> Finding {
 }
 
 fn failed(symptom: &str, rule: Option<&str>, facts: &[&str]) -> Finding {
-    let kind = |words: &str| {
-        if words.starts_with("expected") { FactKind::Expected } else { FactKind::Seen }
+    let kind = |message: &str| {
+        if message.starts_with("expected") { FactKind::Expected } else { FactKind::Seen }
     };
     let text = "committed entries are applied without new traffic".to_owned();
     Finding::not_passed(Failure {
         broken: rule.map(|id| RuleText { id: id.to_owned(), text, reason: None }),
-        facts: facts.iter().map(|words| Fact::new(kind(words), *words)).collect(),
+        facts: facts.iter().map(|message| Fact::new(kind(message), *message)).collect(),
         ..Failure::new("", Outcome::Fail, symptom)
     })
 }

@@ -68,11 +68,11 @@ pub(crate) enum GradeError {
     NoGoRunner,
     #[error(
         "error[battery]: cargo could not build the battery, and names no error in the code\n\
-         {said}\n\
+         {output}\n\
          run     cargo test --no-run -p lab-tests --test battery\n\
          means   no test was run; exit code 121"
     )]
-    CargoFailed { said: Indented },
+    CargoFailed { output: Indented },
     #[error(
         "error[battery]: `{}` does not list its tests: {why}\n\
          run     {} --list\n\
@@ -81,11 +81,11 @@ pub(crate) enum GradeError {
     )]
     NoListing { path: PathBuf, why: String },
     #[error(
-        "error[framework]: submissions cannot be graded with this framework: {what}\n{said}\n\
+        "error[framework]: submissions cannot be graded with this framework: {what}\n{output}\n\
          run     cargo test --test battery        and correct the errors that it shows\n\
          means   this says nothing about any submission; exit code 121"
     )]
-    Framework { what: &'static str, said: Indented },
+    Framework { what: &'static str, output: Indented },
     #[error(
         "error[machine]: no process can be started here: {0}\n\
          run     the same command with a smaller --jobs and --real-jobs\n\

@@ -18,13 +18,13 @@ const answer = find(document, "#answer", HTMLElement);
 
 /**
  * Sends a request, and shows its answer, unless a later request has taken its place.
- * @param {string} words
+ * @param {string} label
  * @param {string} method
  * @param {string} path
  * @param {string} [body]
  */
-async function send(words, method, path, body) {
-  const line = make("span", "", `${words} → waiting …`);
+async function send(label, method, path, body) {
+  const line = make("span", "", `${label} → waiting …`);
   answer.replaceChildren(line);
   let outcome;
   try {
@@ -35,7 +35,7 @@ async function send(words, method, path, body) {
   } catch {
     outcome = "outcome unknown: the cluster does not answer";
   }
-  line.textContent = `${words} → ${outcome}`;
+  line.textContent = `${label} → ${outcome}`;
 }
 
 /**
@@ -48,8 +48,8 @@ function addCard(number) {
   write(card, "h2", `Server ${number}`);
   card.setAttribute("aria-label", `Server ${number}`);
   for (const button of card.querySelectorAll("button")) {
-    const words = `${button.textContent?.toLowerCase()} server ${number}`;
-    button.addEventListener("click", () => send(words, "POST", `servers/${number}/${button.value}`));
+    const label = `${button.textContent?.toLowerCase()} server ${number}`;
+    button.addEventListener("click", () => send(label, "POST", `servers/${number}/${button.value}`));
   }
   cards.append(card);
   chosenServer.add(new Option(`server ${number}`, String(number)));
@@ -132,8 +132,8 @@ form.addEventListener("submit", event => {
   if (!(button instanceof HTMLButtonElement)) return;
   const [server, key] = [chosenServer.value, keyField.value];
   const value = button.value === "GET" ? undefined : valueField.value;
-  const words = `${button.textContent?.toLowerCase()} "${key}"${value === undefined ? "" : ` "${value}"`}`;
-  send(`${words} at server ${server}`, button.value, `servers/${server}/kv?${encodeURIComponent(key)}`, value);
+  const label = `${button.textContent?.toLowerCase()} "${key}"${value === undefined ? "" : ` "${value}"`}`;
+  send(`${label} at server ${server}`, button.value, `servers/${server}/kv?${encodeURIComponent(key)}`, value);
 });
 
 find(document, "#split", HTMLButtonElement).addEventListener("click", () => {

@@ -58,10 +58,10 @@ class Audit:
         ]
         known = [it for it in compared if it[1] or not variables["is_cut"]]
         self.unknown_count += len(compared) - len(known)
-        for words, is_true in [*known, *consistency.times(failure)]:
+        for sentence, is_true in [*known, *consistency.times(failure)]:
             self.fact_count += 1
             if not is_true:
-                self.false_facts.append(f"{mutant}, {failure['test']}, seed {run['seed']}: {words}")
+                self.false_facts.append(f"{mutant}, {failure['test']}, seed {run['seed']}: {sentence}")
         self.audited_count += before < self.fact_count
         self.count_sentences(failure, servers)
         for reason in {it["reason"] for it in failure["guesses"] if not NO_FACT.match(it["reason"])}:
@@ -108,11 +108,11 @@ def judge(text: str, group: str, failure: dict[str, Any], servers: dict[str, Ser
         for match in pattern.finditer(text):
             name = f"server {match['server']}"
             server = servers.get(f"{name} of {group}") or servers.get(name)
-            if server and not is_played(name, failure) and (is_true := check(server, match)) is not None:
+            if server and not is_scripted(name, failure) and (is_true := check(server, match)) is not None:
                 yield match, is_true
 
 
-def is_played(name: str, failure: dict[str, Any]) -> bool:
+def is_scripted(name: str, failure: dict[str, Any]) -> bool:
     """Whether the test sends the requests of this server."""
     subjects = (re.search(r"in their names to (server \d+)", fact["words"]) for fact in failure["facts"])
     return any(subject and subject[1] != name for subject in subjects)
@@ -131,8 +131,8 @@ def passages(failure: dict[str, Any]) -> list[tuple[str, str]]:
     """All texts of a failure, in the same form."""
     found = fact_passages(failure)
     for line in failure["servers"]:
-        group, _, words = line.rpartition(": ")
-        found.append((group, f"server {words}"))
+        group, _, sentence = line.rpartition(": ")
+        found.append((group, f"server {sentence}"))
     found += [("", line) for line in failure.get("voters", [])]
     return found + [("", guess["reason"]) for guess in failure["guesses"]]
 

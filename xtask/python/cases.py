@@ -14,9 +14,9 @@ def faults(case: dict[str, Any], report: Report) -> list[str]:
     text = "\n\n".join(run["text"] for run in report["failures"] if run["failure"] in examples)
     # A report breaks its long lines, and indents the rest.
     text = re.sub(r"\n {12}(?=\S)|\n {6}(?=\S)", " ", text)
-    found = [f"it lacks `{words}`" for words in case["says"] if words not in text]
-    own_words = re.sub(r"(?m)^[ >]+\d+ \|.*", "", text)
-    found += [f"it has `{words}`" for words in case["never"] if words in own_words]
+    found = [f"it lacks `{phrase}`" for phrase in case["says"] if phrase not in text]
+    own_text = re.sub(r"(?m)^[ >]+\d+ \|.*", "", text)
+    found += [f"it has `{phrase}`" for phrase in case["never"] if phrase in own_text]
     if len(examples) != case["causes"]:
         found.append(f"it has {len(examples)} causes, not {case['causes']}")
     return [f"{case['name']}: {'; '.join(found)}\n{text}\n"] if found else []

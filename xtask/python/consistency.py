@@ -62,16 +62,16 @@ def roles(name: str, drawn: list[tuple[int, str]], server: Server) -> Judged:
             yield f"the picture has {name} as a leader at {at} us", set(around) != {"Leader"}
 
 
-def is_true_label(words: str, at_us: int, server: Server) -> bool | None:
+def is_true_label(label: str, at_us: int, server: Server) -> bool | None:
     """`None` for a label that the probes cannot judge."""
-    if match := re.match(r"leads term (\d+): (\d+) of (\d+) votes", words):
+    if match := re.match(r"leads term (\d+): (\d+) of (\d+) votes", label):
         term, votes, voters = map(int, match.groups())
         answers = [value for at, value in server.messages["voters"] if at <= at_us]
         real = len(set(scalars(answers[-1])[1:])) if answers else 1 + len(server.peers())
         return voters == real and votes <= 1 + server.vote_count(term)
-    if match := re.match(r"(?:candidate in|leads|says: .*|refuses:|refuses, and stays in) term (\d+)", words):
+    if match := re.match(r"(?:candidate in|leads|says: .*|refuses:|refuses, and stays in) term (\d+)", label):
         return server.had(term=int(match[1]))
-    if match := re.match(r"(votes|no vote) for (\d+)", words):
+    if match := re.match(r"(votes|no vote) for (\d+)", label):
         wanted = ("vote", int(match[2]), match[1] == "votes")
         return any((it.method, it.sender, it.is_accepted) == wanted for it in server.exchanges)
     return None

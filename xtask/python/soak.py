@@ -12,10 +12,10 @@ from solutions import OTHERS, ROOT, write_class
 FOLDER = ROOT / "target/soak"
 
 
-def names_for(words: list[str]) -> list[str]:
+def names_for(tests: list[str]) -> list[str]:
     """The solutions that have all parts in these arguments."""
-    parts = {word.partition("::")[0] for word in words}
-    if "5C" in parts or {"5R", "5R::changes"} & set(words):
+    parts = {test.partition("::")[0] for test in tests}
+    if "5C" in parts or {"5R", "5R::changes"} & set(tests):
         return ["extended", "joint", "5C"]
     if parts & {"5B", "5R"}:
         return ["extended", "5B"]

@@ -16,9 +16,9 @@ RUN = [
 ]
 
 
-def audit_of(words, is_cut=False, run=RUN):
+def audit_of(sentence, is_cut=False, run=RUN):
     changes = [{"at_us": at, "server": "server 0", "name": name, "value": value} for at, name, value in run]
-    failure = {"test": "2A::t", "facts": [{"words": words}], "earlier": [], "servers": [], "guesses": []}
+    failure = {"test": "2A::t", "facts": [{"words": sentence}], "earlier": [], "servers": [], "guesses": []}
     audit = Audit()
     audit.add("E1a", {"seed": 1, "failure": failure, "variables": {"is_cut": is_cut, "changes": changes}})
     return audit
@@ -125,11 +125,11 @@ class WholeRuns(unittest.TestCase):
     def test_a_trail_follows_the_time(self):
         trail = [{"words": "cause", "at_us": 1}, {"words": "remark"}, {"words": "effect", "at_us": 2}]
         self.assertEqual([false_count({"trail": it}) for it in (trail, trail[::-1])], [0, 1])
-        for words, true, false in [
+        for sentence, true, false in [
             ("it leads since 2.0 s\nsince then, they have called, last at {} s", 3.0, 1.0),
             ("it ended at 2.0 s\nthe write is committed at a place, first sent at {} s", 1.0, 3.0),
         ]:
-            self.assertEqual([false_count({"trail": [{"words": words.format(it)}]}) for it in (true, false)], [0, 1])
+            self.assertEqual([false_count({"trail": [{"words": sentence.format(it)}]}) for it in (true, false)], [0, 1])
 
     def test_a_picture_has_the_real_votes_and_roles(self):
         labels = [[(2000, 0, "label", f"leads term 1: {it} votes")] for it in ("2 of 2", "2 of 5", "3 of 2")]

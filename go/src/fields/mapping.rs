@@ -72,7 +72,7 @@ impl MethodMapping {
         roles.iter().filter(is_missing).copied().collect()
     }
 
-    fn missing_in_words(&self) -> String {
+    fn describe_missing(&self) -> String {
         let describe = |role| match self.candidates.get(&role) {
             Some(names) => format!("{role} (perhaps {})", names.join(" or ")),
             None => format!("{role}"),
@@ -169,7 +169,7 @@ impl Mapping {
                 Rpc::Mixed => facts.push("it carries several kinds of messages".to_owned()),
                 Rpc::Other => facts.push("it has no entries, vote or snapshot".to_owned()),
                 _ if !method.is_readable() => {
-                    facts.push(format!("not found: {}", method.missing_in_words()))
+                    facts.push(format!("not found: {}", method.describe_missing()))
                 }
                 _ if facts.is_empty() => facts.push("the paper's names".to_owned()),
                 _ => {}

@@ -32,7 +32,7 @@ const HINTS: &[(&str, &str)] = &[
 /// The words of `hint` for a Go solution.
 pub(super) fn in_go(hint: &Hint) -> &str {
     let own = HINTS.iter().find(|(id, _)| hint.id.as_deref() == Some(id));
-    own.map_or(&hint.words, |(_, words)| words)
+    own.map_or(&hint.words, |(_, text)| text)
 }
 
 #[cfg(test)]
@@ -61,8 +61,8 @@ mod tests {
 
     #[test]
     fn no_hint_of_labs_1_to_4_speaks_rust() {
-        for (id, words) in hints() {
-            let hint = Hint { id: Some(id.to_owned()), rule: None, words: words.to_owned() };
+        for (id, message) in hints() {
+            let hint = Hint { id: Some(id.to_owned()), rule: None, words: message.to_owned() };
             let text =
                 Wording { mapping: &Mapping::default(), package: Package::Raft }.text(in_go(&hint));
             let of_rust = [

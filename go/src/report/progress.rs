@@ -26,7 +26,7 @@ struct Runs {
 }
 
 impl Runs {
-    fn in_words(&self, elapsed: Duration) -> String {
+    fn describe(&self, elapsed: Duration) -> String {
         let running = format!("running {}", self.running.join(", "));
         // The first runs say too little about the rest.
         if self.done_cost <= self.total_cost / 10 {
@@ -62,7 +62,7 @@ impl Progress {
     }
 
     pub(crate) fn refresh(&self) {
-        let message = self.runs.lock().in_words(self.bar.elapsed());
+        let message = self.runs.lock().describe(self.bar.elapsed());
         let mut logged = self.logged.lock();
         if self.bar.is_hidden() && LOG_INTERVAL < logged.elapsed() {
             *logged = Instant::now();
@@ -88,7 +88,7 @@ mod tests {
         let tests = Vec::from_iter(TESTS.iter().filter(|test| test.part == "2A"));
         let progress = Progress::new(&tests, 1);
         let during =
-            |test| progress.during(test, || progress.runs.lock().in_words(Duration::from_secs(10)));
+            |test| progress.during(test, || progress.runs.lock().describe(Duration::from_secs(10)));
         assert_eq!(during(tests[0]), "running 2A::initial_election");
         assert_eq!(during(tests[1]), "about 20 seconds left; running 2A::re_election");
     }

@@ -78,10 +78,10 @@ impl Subject {
     pub(crate) fn probe(&self) -> Result<Probed, Error> {
         let output = self.work(None)?;
         if output.status.code() == Some(FRAMEWORK_ERROR.into()) {
-            return Err(Error::own(&last_words(&output).join("\n")));
+            return Err(Error::own(&last_output(&output).join("\n")));
         }
         if output.status.code() == Some(MACHINE.into()) {
-            return Err(Error::machine(last_words(&output).join("\n")));
+            return Err(Error::machine(last_output(&output).join("\n")));
         }
         // If the solution has brought the probe down, the tests will show how.
         let by_spelling = |_| Probed {
@@ -128,7 +128,7 @@ impl Subject {
                 samples: appendix.samples,
             });
         }
-        let note = |words| Note::Runtime { words, occasion: String::new(), rule: None };
+        let note = |text| Note::Runtime { words: text, occasion: String::new(), rule: None };
         finding.notes.extend(appendix.notes.into_iter().map(note));
         if let Some(failure) = &mut finding.failure {
             // The functions help to tell causes apart.
@@ -162,7 +162,7 @@ fn order(test: &str, seed: u64) -> Order {
     Order::new(String::new(), test.to_owned(), Clock::Virtual, seed)
 }
 
-fn last_words(output: &Output) -> Vec<String> {
+fn last_output(output: &Output) -> Vec<String> {
     let text = String::from_utf8_lossy(&output.stderr);
     let earlier = text.lines().count().saturating_sub(OUTPUT_LINES_MAX);
     text.lines().skip(earlier).map(str::to_owned).collect()
@@ -189,7 +189,7 @@ fn of_dead_worker(test: &str, output: &Output) -> Failure {
     }
     let mut facts =
         vec![Fact::new(FactKind::Seen, format!("its process ended with {}", output.status))];
-    let mut lines = last_words(output);
+    let mut lines = last_output(output);
     // With this code, the worker has given the reason. The summary shows only facts.
     if output.status.code() == Some(FRAMEWORK_ERROR.into()) {
         facts.extend(lines.pop().map(|reason| Fact::new(FactKind::Seen, reason)));

@@ -150,21 +150,21 @@ impl Output {
     }
 
     #[track_caller]
-    pub(crate) fn says(self, words: &str) -> Self {
-        assert!(self.has(words), "expected `{words}` in\n{}", self.text);
+    pub(crate) fn says(self, text: &str) -> Self {
+        assert!(self.has(text), "expected `{text}` in\n{}", self.text);
         self
     }
 
     #[track_caller]
-    pub(crate) fn lacks(self, words: &str) -> Self {
-        assert!(!self.has(words), "expected no `{words}` in\n{}", self.text);
+    pub(crate) fn lacks(self, text: &str) -> Self {
+        assert!(!self.has(text), "expected no `{text}` in\n{}", self.text);
         self
     }
 
     /// A report breaks its long lines, and indents the rest.
-    fn has(&self, words: &str) -> bool {
+    fn has(&self, text: &str) -> bool {
         let unbroken = self.text.replace("\n            ", " ").replace("\n      ", " ");
-        self.text.contains(words) || unbroken.contains(words)
+        self.text.contains(text) || unbroken.contains(text)
     }
 
     /// The rest of the first line that begins with `label`.

@@ -268,9 +268,9 @@ impl Specimen {
             let text = run["text"].as_str().unwrap_or_default();
             let is_expected = expected.verdicts.iter().any(|expected| expected == verdict);
             let is_silent = |never: &String| !text.contains(never.as_str());
-            let is_said = (verdict == "pass" || text.contains(says))
+            let has_text = (verdict == "pass" || text.contains(says))
                 && expected.never_says.as_ref().is_none_or(is_silent);
-            (!is_expected || !is_said).then(|| format!("a run is {verdict}:\n{text}"))
+            (!is_expected || !has_text).then(|| format!("a run is {verdict}:\n{text}"))
         })
     }
 }

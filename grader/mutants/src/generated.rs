@@ -74,13 +74,13 @@ impl Generated {
         })?;
         let reasons = reasons(root)?;
         let mut in_file = BTreeMap::new();
-        let mut with_words = BTreeMap::new();
+        let mut with_description = BTreeMap::new();
         let mut all = Vec::new();
         for mutant in listed {
-            let words = mutant.name.split_once(": ").map_or(&*mutant.name, |(_, words)| words);
-            let mut what = format!("{}: {words}", mutant.file);
+            let text = mutant.name.split_once(": ").map_or(&*mutant.name, |(_, text)| text);
+            let mut what = format!("{}: {text}", mutant.file);
             // A function can have the same operator twice.
-            if let repeat @ 2.. = count(&mut with_words, &what) {
+            if let repeat @ 2.. = count(&mut with_description, &what) {
                 what = format!("{what} ({repeat})");
             }
             let stem = Path::new(&mutant.file).file_stem().unwrap_or_default().display();

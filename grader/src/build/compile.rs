@@ -67,9 +67,9 @@ pub(crate) fn run(mut cargo: Command, what: &str) -> Result<(PathBuf, CargoRepor
     // On a terminal, cargo shows its own progress.
     let shows_progress = std::io::stderr().is_terminal();
     let no_toolchain = |source| GradeError::NoToolchain { source };
-    let mut said = tempfile::tempfile().map_err(no_toolchain)?;
+    let mut output = tempfile::tempfile().map_err(no_toolchain)?;
     if !shows_progress {
-        cargo.stderr(said.try_clone().map_err(no_toolchain)?);
+        cargo.stderr(output.try_clone().map_err(no_toolchain)?);
     }
     let mut child = cargo.spawn().map_err(no_toolchain)?;
     remark!("build   {what}");
@@ -90,12 +90,12 @@ pub(crate) fn run(mut cargo: Command, what: &str) -> Result<(PathBuf, CargoRepor
         remark!("        it took {} s", began.elapsed().as_secs());
     }
     let mut text = String::new();
-    let _ = said.rewind().and_then(|()| said.read_to_string(&mut text)); // for a message only
+    let _ = output.rewind().and_then(|()| output.read_to_string(&mut text)); // for a message only
 
     match built.binary.take() {
         Some(binary) if status.success() => Ok((binary, built)),
         _ if !built.errors.is_empty() => Err(GradeError::Compile(not_compiled(&built.errors))),
-        _ => Err(GradeError::CargoFailed { said: Indented(last_lines(&text, status)) }),
+        _ => Err(GradeError::CargoFailed { output: Indented(last_lines(&text, status)) }),
     }
 }
 
@@ -103,14 +103,14 @@ pub(crate) fn run(mut cargo: Command, what: &str) -> Result<(PathBuf, CargoRepor
 pub(super) fn run_quietly(mut cargo: Command) -> Result<(), GradeError> {
     let ended = cargo.output().map_err(|source| GradeError::NoToolchain { source })?;
     if !ended.status.success() {
-        let said = last_lines(&String::from_utf8_lossy(&ended.stderr), ended.status);
-        return Err(GradeError::CargoFailed { said: Indented(said) });
+        let output = last_lines(&String::from_utf8_lossy(&ended.stderr), ended.status);
+        return Err(GradeError::CargoFailed { output: Indented(output) });
     }
     Ok(())
 }
 
-fn last_lines(said: &str, status: std::process::ExitStatus) -> String {
-    let lines: Vec<&str> = said.lines().collect();
+fn last_lines(output: &str, status: std::process::ExitStatus) -> String {
+    let lines: Vec<&str> = output.lines().collect();
     match lines.as_slice() {
         [] => format!("cargo ended with {}", crate::sandbox::how_it_ended(status)),
         lines => lines[lines.len().saturating_sub(12)..].join("\n"),
@@ -195,9 +195,9 @@ const FULL_BYTES_MAX: usize = 64 * 1024;
 impl Diagnosis {
     /// Creates it from cargo's errors and the end of the process.
     pub(crate) fn new(built: CargoReport, ended: &EndedRun) -> Self {
-        let (said, _) = ended.output.last_lines(12);
+        let (output, _) = ended.output.last_lines(12);
         let rendered: String = built.errors.iter().map(|error| error.rendered.as_str()).collect();
-        let full = if rendered.is_empty() { said.join("\n") } else { rendered };
+        let full = if rendered.is_empty() { output.join("\n") } else { rendered };
         let mut full = clean(&full);
         if FULL_BYTES_MAX < full.len() {
             let end = (0..FULL_BYTES_MAX).rev().find(|at| full.is_char_boundary(*at)).unwrap_or(0);
@@ -209,7 +209,7 @@ impl Diagnosis {
         let short = if let RunEnd::AtLimit(limit) = &ended.end {
             format!("the compiler was stopped at its limit of {}", limit.name())
         } else if built.errors.is_empty() {
-            format!("the compiler ended without naming an error\n{}", Indented(said.join("\n")))
+            format!("the compiler ended without naming an error\n{}", Indented(output.join("\n")))
         } else {
             counted(built.errors.len()) + &foreign_crate(&built.errors) + &places(&built.errors)
         };

@@ -57,7 +57,7 @@ pub(super) fn build(
         let task = BuildTask { home, runner, optimisation: Optimisation::Full };
         framework.build_whole(&sources, task).map_err(|why: NotBuilt| GradeError::Framework {
             what: "the extended reference cannot be built",
-            said: Indented(why.into_text()),
+            output: Indented(why.into_text()),
         })?;
         // Another command may have been faster.
         if let Err(error) = fs::rename(home, &kept)

@@ -142,15 +142,15 @@ pub(crate) fn check_points(battery: &Path, grading: &Grading) -> Result<(), Grad
 pub(crate) fn tests(battery: &Path) -> Result<Vec<String>, GradeError> {
     let no_listing = |why: String| GradeError::NoListing { path: battery.to_owned(), why };
     let absolute = std::path::absolute(battery).map_err(GradeError::NoProcess)?;
-    let said = Command::new(absolute)
+    let output = Command::new(absolute)
         .args(["--list", "--format", "terse"])
         .stdin(Stdio::null())
         .output()
         .map_err(|error| no_listing(error.to_string()))?;
-    if !said.status.success() {
-        return Err(no_listing(how_it_ended(said.status)));
+    if !output.status.success() {
+        return Err(no_listing(how_it_ended(output.status)));
     }
-    let text = String::from_utf8_lossy(&said.stdout);
+    let text = String::from_utf8_lossy(&output.stdout);
     let names = text.lines().filter_map(|line| line.strip_suffix(": test"));
     Ok(names.map(str::to_owned).collect())
 }

@@ -127,11 +127,11 @@ mod tests {
         let mut cargo = Command::new(env!("CARGO"));
         cargo.args(["build", "--message-format=json", "--target", &target_of_tests()]);
         cargo.env("CARGO_TARGET_DIR", "target").env("CARGO_BUILD_BUILD_DIR", "target");
-        let said = cargo.env_remove("CARGO_INCREMENTAL").current_dir(workspace).output();
-        let said = said.expect("cargo runs");
-        assert!(said.status.success(), "{}", String::from_utf8_lossy(&said.stderr));
+        let output = cargo.env_remove("CARGO_INCREMENTAL").current_dir(workspace).output();
+        let output = output.expect("cargo runs");
+        assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
         let mut report = CargoReport::default();
-        String::from_utf8_lossy(&said.stdout).lines().for_each(|line| report.add_line(line));
+        String::from_utf8_lossy(&output.stdout).lines().for_each(|line| report.add_line(line));
         report
     }
 

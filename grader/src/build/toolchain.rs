@@ -40,8 +40,8 @@ pub(super) struct Toolchain {
 impl Toolchain {
     /// Finds the toolchain that cargo uses in the folder `root`.
     pub(super) fn find(root: &Path) -> Result<Self, GradeError> {
-        let said = ask_rustc(root, "--print=host-tuple --print=sysroot")?;
-        let (host, sysroot) = said.split_once('\n').unwrap_or_default();
+        let output = ask_rustc(root, "--print=host-tuple --print=sysroot")?;
+        let (host, sysroot) = output.split_once('\n').unwrap_or_default();
         let sysroot = PathBuf::from(sysroot);
         let of_sysroot = |name| Some(sysroot.join("bin").join(name)).filter(|it| it.exists());
         let cargo = of_sysroot("cargo").or_else(|| std::env::var_os("CARGO").map(PathBuf::from));
@@ -163,12 +163,12 @@ impl Toolchain {
 fn ask_rustc(root: &Path, question: &str) -> Result<String, GradeError> {
     let mut rustc = Command::new("rustc");
     rustc.args(question.split(' ')).current_dir(root).stderr(Stdio::inherit());
-    let said = rustc.output().map_err(|source| GradeError::NoToolchain { source })?;
-    if !said.status.success() {
-        let why = format!("`rustc {question}` ended with {}", how_it_ended(said.status));
+    let output = rustc.output().map_err(|source| GradeError::NoToolchain { source })?;
+    if !output.status.success() {
+        let why = format!("`rustc {question}` ended with {}", how_it_ended(output.status));
         return Err(GradeError::NoToolchain { source: io::Error::other(why) });
     }
-    Ok(String::from_utf8_lossy(&said.stdout).trim().to_owned())
+    Ok(String::from_utf8_lossy(&output.stdout).trim().to_owned())
 }
 
 fn begins_with_any(name: &str, beginnings: &[&str]) -> bool {

@@ -343,7 +343,7 @@ fn is_fault_of_machine(built: &CargoReport, ended: &EndedRun) -> bool {
 }
 
 pub(crate) fn no_files(source: io::Error) -> GradeError {
-    GradeError::Framework { what: "its files cannot be read", said: Indented(source.to_string()) }
+    GradeError::Framework { what: "its files cannot be read", output: Indented(source.to_string()) }
 }
 
 /// The target folder of the copy in `folder`.

@@ -224,8 +224,8 @@ fn build_in_sandbox(
         let why = "a submission needs a battery of its own";
         return Err(GradeError::usage(why, "the same command without --battery"));
     }
-    let (sandbox, words) = Sandbox::choose(Level::Contained, args.required_sandbox()?)?;
-    remark!("sandbox: {words}");
+    let (sandbox, description) = Sandbox::choose(Level::Contained, args.required_sandbox()?)?;
+    remark!("sandbox: {description}");
     let runner = Runner::open(grading.file.limits, sandbox)?;
     let workspace = &args.battery.place.workspace;
     let tests = std::slice::from_ref(&run.test);
@@ -252,7 +252,7 @@ fn build_in_sandbox(
         },
         Err(NotBuilt::DoesNotCompile(why)) => Err(not_built(&why.short)),
         Err(NotBuilt::Refused(why)) => Err(not_built(&clean(&why))),
-        Err(NotBuilt::ByMachine(why)) => Err(GradeError::CargoFailed { said: Indented(why) }),
+        Err(NotBuilt::ByMachine(why)) => Err(GradeError::CargoFailed { output: Indented(why) }),
         Err(NotBuilt::Interrupted) => Err(not_built("interrupted")),
     }
 }

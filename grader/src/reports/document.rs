@@ -18,17 +18,17 @@ pub(super) enum Block {
 }
 
 pub(super) struct Link {
-    pub(super) words: &'static str,
+    pub(super) text: &'static str,
     pub(super) path: String,
 }
 
 impl Link {
     fn markdown(&self) -> String {
-        format!("[{}]({})", self.words, self.address())
+        format!("[{}]({})", self.text, self.address())
     }
 
     fn html(&self) -> String {
-        format!("<a href=\"{}\">{}</a>", self.address(), self.words)
+        format!("<a href=\"{}\">{}</a>", self.address(), self.text)
     }
 
     fn address(&self) -> String {
@@ -133,7 +133,7 @@ mod tests {
     #[test]
     fn text_stays_text_in_both_forms() {
         let text = "_a_ b_c <script>\n# [x](y) ```";
-        let link = Link { words: "picture", path: "a \"b\"/c).html".to_owned() };
+        let link = Link { text: "picture", path: "a \"b\"/c).html".to_owned() };
         let blocks = [Block::List(vec![(text.into(), Some(link))]), Block::Code(text.into())];
         let expected = "* \\_a\\_ b_c \\<script\\> \\# \\[x\\](y) \\`\\`\\` \
                         [picture](a%20%22b%22/c%29.html)\n\n````text\n";

@@ -9,20 +9,20 @@ use crate::support::print::some_of;
 struct Basis {
     name: &'static str,
     key: fn(&Report) -> String,
-    words: fn(&Report) -> String,
+    describe: fn(&Report) -> String,
 }
 
 const BASES: [Basis; 3] = [
-    Basis { name: "another framework", key: Report::framework, words: Report::framework },
-    Basis { name: "other hidden tests", key: hidden_tests, words: hidden_tests },
-    Basis { name: "another scale of points", key: Report::scale, words: points },
+    Basis { name: "another framework", key: Report::framework, describe: Report::framework },
+    Basis { name: "other hidden tests", key: hidden_tests, describe: hidden_tests },
+    Basis { name: "another scale of points", key: Report::scale, describe: points },
 ];
 
 /// Earlier releases did not store these, so they only tell lines of one framework apart.
 const DETAILS: [Basis; 3] = [
-    Basis { name: "another number of runs", key: run_count, words: run_count },
-    Basis { name: "another late policy", key: late_policy, words: late_policy },
-    Basis { name: "other seeds", key: seeds, words: seeds },
+    Basis { name: "another number of runs", key: run_count, describe: run_count },
+    Basis { name: "another late policy", key: late_policy, describe: late_policy },
+    Basis { name: "other seeds", key: seeds, describe: seeds },
 ];
 
 fn run_count(report: &Report) -> String {
@@ -57,7 +57,7 @@ fn is_compared(report: &Report) -> bool {
 pub(crate) fn notes(reports: &[Report]) -> Vec<String> {
     let mut notes = vec![Vec::new(); reports.len()];
     let bases = BASES.map(|basis| (basis, false)).into_iter().chain(DETAILS.map(|it| (it, true)));
-    for (Basis { name, key, words }, is_detail) in bases {
+    for (Basis { name, key, describe }, is_detail) in bases {
         let mut groups = BTreeMap::<String, Vec<usize>>::new();
         for (at, report) in reports.iter().enumerate().filter(|(_, it)| is_compared(it)) {
             groups.entry(key(report)).or_default().push(at);
@@ -70,10 +70,10 @@ pub(crate) fn notes(reports: &[Report]) -> Vec<String> {
             if is_detail && reports[*at].framework() != usual.framework() {
                 continue;
             }
-            let own = words(&reports[*at]);
+            let own = describe(&reports[*at]);
             let other = &usual.submission;
             notes[*at]
-                .push(format!("graded with {name} than {other}: {own}, not {}", words(usual)));
+                .push(format!("graded with {name} than {other}: {own}, not {}", describe(usual)));
         }
     }
     notes.into_iter().map(|notes| notes.join("; ")).collect()

@@ -68,19 +68,19 @@ impl Progress {
         match &self.bar {
             Some(bar) => {
                 bar.inc(1);
-                bar.set_message(self.words());
+                bar.set_message(self.describe());
             }
             None if self.next_line <= Instant::now() => {
                 let of =
                     self.planned.map_or(String::new(), |all| format!(" of {}", thousands(all)));
-                remark!("{}{of} runs, {}", thousands(self.finished), self.words());
+                remark!("{}{of} runs, {}", thousands(self.finished), self.describe());
                 self.next_line = Instant::now() + self.began.elapsed().min(LINES_APART_MAX);
             }
             None => {}
         }
     }
 
-    fn words(&self) -> String {
+    fn describe(&self) -> String {
         let seconds = self.began.elapsed().as_secs_f64();
         let rate = self.finished as f64 / seconds.max(1e-3);
         let left = self.left.map_or(String::new(), |left| until("the end", left));

@@ -97,10 +97,10 @@ fn of_cause(cause: &Cause<'_>) -> Vec<Block> {
         blocks.push(Block::Paragraph(format!("There is no picture: {why}.")));
     }
     blocks.extend(link("What the servers did", cause.example).map(Block::Link));
-    let consequences: Vec<_> = cause.consequences().map(|words| (words, None)).collect();
+    let consequences: Vec<_> = cause.consequences().map(|message| (message, None)).collect();
     if !consequences.is_empty() {
-        let words = "These symptoms may follow from it. Look at them when you have fixed it:";
-        blocks.extend([Block::Paragraph(words.to_owned()), Block::List(consequences)]);
+        let message = "These symptoms may follow from it. Look at them when you have fixed it:";
+        blocks.extend([Block::Paragraph(message.to_owned()), Block::List(consequences)]);
     }
     let line = |Cost { test, first, run_count, points }: &Cost<'_>| {
         let runs = format!("{run_count} of {}", counted(test.runs.len(), "run"));
@@ -120,9 +120,9 @@ fn of_cause(cause: &Cause<'_>) -> Vec<Block> {
     blocks
 }
 
-fn link(words: &'static str, run: &RunReport) -> Option<Link> {
+fn link(text: &'static str, run: &RunReport) -> Option<Link> {
     match &run.picture {
-        Some(PictureLink::Page { path, .. }) => Some(Link { words, path: path.clone() }),
+        Some(PictureLink::Page { path, .. }) => Some(Link { text, path: path.clone() }),
         _ => None,
     }
 }

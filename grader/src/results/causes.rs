@@ -135,7 +135,7 @@ impl Report {
 
     /// Each warning once, without its prefix.
     pub(crate) fn warnings(&self) -> BTreeSet<String> {
-        self.notes().iter().filter_map(Note::as_warning).map(|words| clean(&words)).collect()
+        self.notes().iter().filter_map(Note::as_warning).map(|text| clean(&text)).collect()
     }
 
     /// The rules that the harness could not check in some run.

@@ -195,14 +195,14 @@ impl Head {
         let changed =
             self.settings.iter().filter(|(what, value)| head.settings.get(*what) != Some(value));
         let changed = Vec::from_iter(changed.map(|(what, _)| what.as_str())).join(", ");
-        let words = |((what, one), (_, other)): ((&str, String), (&str, String))| {
+        let describe = |((what, one), (_, other)): ((&str, String), (&str, String))| {
             if what == build && !changed.is_empty() {
                 format!("they differ in {changed}")
             } else {
                 format!("{what} {one:.24}, and {other:.24}")
             }
         };
-        let differences: Vec<String> = pairs.map(words).collect();
+        let differences: Vec<String> = pairs.map(describe).collect();
         if differences.is_empty() {
             return Ok(());
         }

@@ -87,10 +87,10 @@ impl Report {
         self.decisions_in(Decision::explained)
     }
 
-    pub(crate) fn decisions_in(&self, words: fn(&Decision) -> String) -> String {
+    pub(crate) fn decisions_in(&self, text: fn(&Decision) -> String) -> String {
         let of_deadlines =
-            self.deadline_decisions.iter().map(|(name, it)| format!("{name}: {}", words(it)));
-        let own = (!self.decision.is_empty()).then(|| words(&self.decision));
+            self.deadline_decisions.iter().map(|(name, it)| format!("{name}: {}", text(it)));
+        let own = (!self.decision.is_empty()).then(|| text(&self.decision));
         Vec::from_iter(of_deadlines.chain(own)).join("; ")
     }
 }

@@ -79,7 +79,7 @@ mod tests {
     use super::*;
 
     fn of(test: &str, outcome: Outcome, symptom: &str, facts: &[(FactKind, &str)]) -> String {
-        let facts = facts.iter().map(|(kind, words)| Fact::new(*kind, *words)).collect();
+        let facts = facts.iter().map(|(kind, text)| Fact::new(*kind, *text)).collect();
         signature(&Failure { facts, ..Failure::new(test, outcome, symptom) })
     }
 

@@ -43,8 +43,8 @@ fn fact(line: &str) -> Fact {
     Fact::new(kind, line.trim())
 }
 
-pub(super) fn note(words: &str) -> Note {
-    if let Some(warning) = words.strip_prefix("warning: ") {
+pub(super) fn note(text: &str) -> Note {
+    if let Some(warning) = text.strip_prefix("warning: ") {
         return Note::Warning {
             violation: None,
             symptom: warning.to_owned(),
@@ -53,19 +53,18 @@ pub(super) fn note(words: &str) -> Note {
             is_hazard: false,
         };
     }
-    if let Some((rules, why)) =
-        words.strip_prefix("checks off: ").and_then(|it| it.split_once(": "))
+    if let Some((rules, why)) = text.strip_prefix("checks off: ").and_then(|it| it.split_once(": "))
     {
         let rules = rules.split(", ").map(str::to_owned).collect();
         return Note::ChecksOff { rules, why: why.to_owned() };
     }
-    match words.strip_suffix(')').and_then(|it| it.rsplit_once(" (thread '")) {
-        Some((words, rest)) => Note::Runtime {
-            words: words.to_owned(),
+    match text.strip_suffix(')').and_then(|it| it.rsplit_once(" (thread '")) {
+        Some((text, rest)) => Note::Runtime {
+            words: text.to_owned(),
             occasion: format!("thread '{rest}"),
             rule: None,
         },
-        None => Note::remark(words),
+        None => Note::remark(text),
     }
 }
 
@@ -100,9 +99,9 @@ mod tests {
             "rule L4: it sleeps (thread 'a', at 1s)",
             "a remark (of a test)",
         ]
-        .map(|words| {
-            assert_eq!(note(words).to_string(), words);
-            note(words)
+        .map(|text| {
+            assert_eq!(note(text).to_string(), text);
+            note(text)
         });
         assert!(warning.as_warning().is_some() && other.as_warning().is_none());
         assert!(matches!(off, Note::ChecksOff { rules, .. } if rules == ["E5", "P2"]));

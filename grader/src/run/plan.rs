@@ -100,12 +100,12 @@ impl Plan {
     }
 
     fn count(&self, test: &str, clock: Clock) -> u64 {
-        let said = self.grading.runs_of(test);
+        let configured = self.grading.runs_of(test);
         let count = match (clock, self.clocks) {
             (Clock::Virtual, ClockChoice::Real) | (Clock::Real, ClockChoice::Virtual) => return 0,
             (Clock::Real, ClockChoice::Both) if !self.grading.needs_real_clock(test) => return 0,
-            (Clock::Real, ClockChoice::Both) => said.of_real,
-            _ => self.runs.unwrap_or(said.of(clock)),
+            (Clock::Real, ClockChoice::Both) => configured.of_real,
+            _ => self.runs.unwrap_or(configured.of(clock)),
         };
         count.get().into()
     }

@@ -186,7 +186,7 @@ impl RunReport {
 
     pub(crate) fn notes(&self) -> Vec<Note> {
         if self.typed_notes.is_empty() {
-            return self.notes.iter().map(|words| old_texts::note(words)).collect();
+            return self.notes.iter().map(|text| old_texts::note(text)).collect();
         }
         self.typed_notes.clone()
     }

@@ -216,21 +216,21 @@ mod tests {
 
     #[test]
     fn errors_name_the_variables_that_do_not_fit() {
-        let said = |variables: &[(&str, &str)], shards| {
+        let error_for = |variables: &[(&str, &str)], shards| {
             found(variables, shards).expect_err("they do not fit").to_string()
         };
-        let of = said(&[("JOB_COMPLETION_INDEX", "3")], None);
+        let of = error_for(&[("JOB_COMPLETION_INDEX", "3")], None);
         assert!(
             of.contains("JOB_COMPLETION_INDEX is 3, and no variable has the number of shares"),
             "{of}"
         );
-        let beyond = said(&[("CI_NODE_INDEX", "4"), ("CI_NODE_TOTAL", "3")], None);
+        let beyond = error_for(&[("CI_NODE_INDEX", "4"), ("CI_NODE_TOTAL", "3")], None);
         assert!(beyond.contains("CI_NODE_INDEX is 4, the first is 1, of 3"), "{beyond}");
-        let text = said(&[("CIRCLE_NODE_INDEX", "x"), ("CIRCLE_NODE_TOTAL", "3")], None);
+        let text = error_for(&[("CIRCLE_NODE_INDEX", "x"), ("CIRCLE_NODE_TOTAL", "3")], None);
         assert!(text.contains("CIRCLE_NODE_INDEX is `x`, not a number"), "{text}");
-        let unset = said(&[("SLURM_ARRAY_TASK_ID", "3")], None);
+        let unset = error_for(&[("SLURM_ARRAY_TASK_ID", "3")], None);
         assert!(unset.contains("SLURM_ARRAY_TASK_MIN is not set"), "{unset}");
-        let nobody = said(&[], Some(4));
+        let nobody = error_for(&[], Some(4));
         assert!(nobody.contains("no variable says which of the 4 shares"), "{nobody}");
     }
 }

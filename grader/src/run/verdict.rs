@@ -85,9 +85,9 @@ fn cause_in_run(record: &Record, ended: &EndedRun) -> Option<String> {
 
 fn no_excuse(run: &Run, record: Record, why: &str) -> Judgement {
     let headline = "the code under test prevented a decision";
-    let said = of_harness(run, &record.finding);
-    let said_facts = said.facts.iter().map(|fact| fact.words.as_str());
-    let facts: Vec<&str> = [why, &said.symptom].into_iter().chain(said_facts).collect();
+    let reported = of_harness(run, &record.finding);
+    let reported_facts = reported.facts.iter().map(|fact| fact.words.as_str());
+    let facts: Vec<&str> = [why, &reported.symptom].into_iter().chain(reported_facts).collect();
     let meaning = "a run does not pass if its own code prevents a decision";
     let judgement =
         own(run, Verdict::Aborted, FailureKind::PreventedDecision, headline, &facts, None, meaning);
@@ -162,7 +162,7 @@ fn not_completed(run: &Run, ended: &EndedRun, error: &RecordError) -> Judgement 
     }
     if let (RunEnd::AtLimit(_), Some(failure)) = (&ended.end, &mut judgement.failure) {
         let notice = busy_loop_notice(&printed);
-        failure.facts.extend(notice.map(|words| Fact::citing(FactKind::Seen, &words)));
+        failure.facts.extend(notice.map(|text| Fact::citing(FactKind::Seen, &text)));
     }
     judgement
 }
@@ -196,7 +196,7 @@ fn own(
     output: Option<&Output>,
     meaning: &str,
 ) -> Judgement {
-    let facts = facts.iter().map(|words| Fact::new(FactKind::Seen, *words));
+    let facts = facts.iter().map(|text| Fact::new(FactKind::Seen, *text));
     let failure = Failure {
         kind: Some(kind),
         facts: [setting(run)].into_iter().chain(facts).collect(),

@@ -30,10 +30,10 @@ impl Sandbox {
         };
         let at_least = at_least.unwrap_or(Required::OnlyWatched);
         match contained {
-            Ok((found, words))
+            Ok((found, description))
                 if at_least == Required::Namespaces && !found.walls.has_namespaces =>
             {
-                Err(GradeError::Sandbox { why: format!("there are no namespaces; {words}") })
+                Err(GradeError::Sandbox { why: format!("there are no namespaces; {description}") })
             }
             Ok(found) => Ok(found),
             Err(why) if at_least != Required::OnlyWatched => Err(GradeError::Sandbox { why }),
@@ -46,13 +46,13 @@ impl Sandbox {
         static CGROUPS: OnceLock<Result<Cgroups, String>> = OnceLock::new();
         let is_root = rustix::process::geteuid().is_root();
         let mut sandbox = Sandbox::with_most_walls(is_root)?;
-        let mut words = vec![Level::Contained.to_string()];
-        words.extend(sandbox.walls.gaps(is_root).into_iter().map(str::to_owned));
+        let mut description = vec![Level::Contained.to_string()];
+        description.extend(sandbox.walls.gaps(is_root).into_iter().map(str::to_owned));
         match CGROUPS.get_or_init(|| Cgroups::find().map_err(|error| error.to_string())) {
             Ok(found) => sandbox.cgroups = Some(found),
-            Err(why) => words.push(format!("memory is only watched: no cgroups, {why}")),
+            Err(why) => description.push(format!("memory is only watched: no cgroups, {why}")),
         }
-        Ok((sandbox, words.join("; ")))
+        Ok((sandbox, description.join("; ")))
     }
 
     /// Starts with landlock alone, and adds each further protection that works here.

@@ -198,9 +198,9 @@ mod tests {
 
     #[test]
     fn the_end_of_a_process_is_told_in_words() {
-        let said = |raw| how_it_ended(ExitStatus::from_raw(raw));
-        assert_eq!(said(3 << 8), "exit code 3");
-        assert_eq!(said(6), "signal 6 (SIGABRT)");
-        assert_eq!(said(6 | 0x80), "signal 6 (SIGABRT)", "with a core file");
+        let describe = |raw| how_it_ended(ExitStatus::from_raw(raw));
+        assert_eq!(describe(3 << 8), "exit code 3");
+        assert_eq!(describe(6), "signal 6 (SIGABRT)");
+        assert_eq!(describe(6 | 0x80), "signal 6 (SIGABRT)", "with a core file");
     }
 }

@@ -15,12 +15,12 @@ fn a_student_who_is_graded_again_changes_no_other_line() {
     let summary_before = summary();
 
     lab.submit("bob", "pub fn make() -> bool {");
-    let said = run(lab.command("submissions/bob", "results", &[]));
-    assert_eq!(said.code, 5, "{}", said.err);
+    let output = run(lab.command("submissions/bob", "results", &[]));
+    assert_eq!(output.code, 5, "{}", output.err);
     assert!(
-        !said.out.contains("ann"),
+        !output.out.contains("ann"),
         "the output has only the submission that was graded now\n{}",
-        said.out
+        output.out
     );
 
     let changed: Vec<usize> = (0..4).filter(|line| lines()[*line] != lines_before[*line]).collect();
@@ -61,9 +61,9 @@ fn a_test_that_got_no_more_runs_is_complete_when_its_log_is_read_again() {
     assert!(lab.read("scores.csv").contains("ann,graded,0,"), "{}", lab.read("scores.csv"));
     let mut merge = grader();
     merge.current_dir(&lab.folder).args(["merge", "results", "--out", "merged"]);
-    let said = run(merge);
-    assert_eq!(said.code, 1, "some runs failed, and nobody interrupted them\n{}", said.out);
-    assert!(said.out.contains("5/5"), "the first five runs count\n{}", said.out);
+    let output = run(merge);
+    assert_eq!(output.code, 1, "some runs failed, and nobody interrupted them\n{}", output.out);
+    assert!(output.out.contains("5/5"), "the first five runs count\n{}", output.out);
     let merged = std::fs::read_to_string(lab.folder.path().join("merged/scores.csv"));
     assert_eq!(merged.expect("the merged table"), lab.read("scores.csv"));
 }
@@ -84,8 +84,8 @@ fn a_merge_names_what_is_missing_and_can_write_into_a_share() {
     let (log, _) = log.trim_end().rsplit_once('\n').expect("several lines");
     lab.write("results/ann/runs.jsonl", log);
 
-    let said = merge(&["results"]);
-    assert!(said.contains("no submission of share 2/2"), "{said}");
+    let output = merge(&["results"]);
+    assert!(output.contains("no submission of share 2/2"), "{output}");
     assert!(!merge(&["results", "second"]).contains("note"), "no share is missing");
     assert_eq!(lab.read("ann/runs.jsonl"), log, "the first share keeps its files");
     let scores = lab.read("scores.csv");
@@ -102,8 +102,8 @@ fn a_job_of_an_array_grades_its_share_or_the_submission_that_it_names() {
     {
         let mut job = lab.command(submissions, "results", &[]);
         job.env("CI_NODE_INDEX", "2").env("CI_NODE_TOTAL", "2");
-        let said = run(job);
-        assert_eq!(["ann", "bob"].map(|name| said.out.contains(name)), graded, "{}", said.err);
+        let output = run(job);
+        assert_eq!(["ann", "bob"].map(|name| output.out.contains(name)), graded, "{}", output.err);
     }
 }
 
@@ -125,18 +125,18 @@ fn a_second_merge_keeps_what_was_graded_in_its_folder() {
     run(lab.command("submissions/ann", "results", &[]));
     run(lab.command("submissions/bob", "second", &["--shard", "2/2"]));
     run(lab.command("submissions/cleo", "results", &[]));
-    let said = merge();
+    let output = merge();
     assert_eq!(lab.read("scores.csv").matches(",graded,").count(), 3, "{}", lab.read("scores.csv"));
     assert!(
-        said.contains("ann: `results` has 0 points for `ann`, which is later")
-            && !said.contains("bob"),
-        "{said}"
+        output.contains("ann: `results` has 0 points for `ann`, which is later")
+            && !output.contains("bob"),
+        "{output}"
     );
     assert!(!lab.folder.path().join("results/bob/build.txt").exists(), "it compiles now");
 
     lab.write("secret", "more than sixteen bytes");
     run(lab.command("submissions/bob", "second", &["--secret", "secret"]));
-    let said = merge();
-    assert!(said.contains("they differ in the secret"), "{said}");
-    assert!(!said.contains("--battery"), "a grading has no use for it\n{said}");
+    let output = merge();
+    assert!(output.contains("they differ in the secret"), "{output}");
+    assert!(!output.contains("--battery"), "a grading has no use for it\n{output}");
 }

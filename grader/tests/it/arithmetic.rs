@@ -22,16 +22,16 @@ fn decided(class: &Class) -> Vec<String> {
 fn a_zero_is_automatic_only_for_a_student_without_a_punctual_upload() {
     let class = with_cyd_marked_late();
     class.lab.write("download/4104.zip", upload(true));
-    let said = grade_with(&class, "download 2A", ["", "", "0.00", "0.00"]);
+    let output = grade_with(&class, "download 2A", ["", "", "0.00", "0.00"]);
     assert_says(
-        &said,
+        &output,
         &["either the zero for missing work, or entered by hand", "set `points` to 0"],
     );
     assert_eq!(class.imported(ALL, LAB), ["4101 10", "4102 0", "4103 10", "4104 10"]);
     grade_with(&class, "download", ["0.00", "", "0.00", "0.00"]);
     assert_eq!(class.finals("results"), ["0", "0", "10", "10"]);
-    let said = grade_with(&class, "download 2A --column 2A --out other", ["0.00"; 4]);
-    assert_says(&said, &["stays   ada_4101", "it may be the automatic zero instead"]);
+    let output = grade_with(&class, "download 2A --column 2A --out other", ["0.00"; 4]);
+    assert_says(&output, &["stays   ada_4101", "it may be the automatic zero instead"]);
     assert_eq!(class.finals("other"), ["0", "0", "10", "10"]);
 }
 
@@ -39,9 +39,9 @@ fn a_zero_is_automatic_only_for_a_student_without_a_punctual_upload() {
 fn a_late_deduction_fixes_no_grade() {
     let class = with_cyd_marked_late();
     class.grade(&format!("download {FLAGS}"));
-    let said = grade_with(&class, "download", ["6.00", "0", "6.00", ""]);
+    let output = grade_with(&class, "download", ["6.00", "0", "6.00", ""]);
     assert_says(
-        &said,
+        &output,
         &[
             "either an imported grade less a late deduction, or entered by hand",
             "use only one late policy",
@@ -68,8 +68,8 @@ fn a_late_deduction_fixes_no_grade() {
 fn the_instructor_can_choose_either_reading() {
     let class = with_cyd_marked_late();
     class.grade(&format!("download {FLAGS}"));
-    let said = grade_with(&class, "download", ["10", "0", "6", ""]);
-    assert_says(&said, &["unless you add --overwrite", "set `points` to 6"]);
+    let output = grade_with(&class, "download", ["10", "0", "6", ""]);
+    assert_says(&output, &["unless you add --overwrite", "set `points` to 6"]);
     class.copy("results", "other");
     class.decide("other", "student,points\ncyd,6\n");
     class.grade("download --overwrite");
@@ -82,8 +82,8 @@ fn the_instructor_can_choose_either_reading() {
 #[test]
 fn not_assigned_lasts_only_while_the_export_says_so() {
     let class = Class::new();
-    let said = grade_with(&class, "download 2A", ["N/A", "", "", "N/A"]);
-    assert_says(&said, &["is not assigned to ada_4101", "fill `excused`"]);
+    let output = grade_with(&class, "download 2A", ["N/A", "", "", "N/A"]);
+    assert_says(&output, &["is not assigned to ada_4101", "fill `excused`"]);
     assert_eq!(class.imported(ALL, LAB), ["4102 0", "4103 10"]);
     assert!(decided(&class).is_empty());
     grade_with(&class, DOV, [""; 4]);

@@ -25,15 +25,15 @@ fn a_named_attempt_stays_until_a_newer_one_arrives() {
     class.copy("download", "newer");
     fs::remove_file(class.path("newer").join(FIRST)).expect("her first upload");
     class.lab.write("newer/ada_4101_900005_lab.zip", failing_upload());
-    for (words, points) in [
+    for (text, points) in [
         ("newer", "0"),
         (&format!("download/{FIRST}"), "10"),
         ("newer", "10"),
         ("download", "10"),
         ("newer", "10"),
     ] {
-        class.grade(words);
-        assert_eq!(class.finals("results")[0], points, "{words}");
+        class.grade(text);
+        assert_eq!(class.finals("results")[0], points, "{text}");
     }
     class.lab.write("newest/ada_4101_900009_lab.zip", failing_upload());
     assert_says(&class.grade("newest"), &["ada_4101 from 10 to 0: a decision is taken back"]);
@@ -71,20 +71,20 @@ fn teams() -> Class {
 fn a_note_displaces_no_upload_and_partners_are_equally_late() {
     let class = teams();
     class.lab.write("download/dov_4104_900002_partner.txt", "Cyd has our lab.");
-    let said = class.grade(&format!("download {FLAGS}"));
+    let output = class.grade(&format!("download {FLAGS}"));
     assert!(
-        !said.err.contains("no roster says") && !said.err.contains("different grades"),
+        !output.err.contains("no roster says") && !output.err.contains("different grades"),
         "{}",
-        said.err
+        output.err
     );
     class.lab.write("note/ada_4101_900007_note.zip", upload(false));
-    for words in ["download/bo_4102_900001_lab.zip", "note", "download"] {
-        assert!(class.grade(words).code <= 1, "{words}");
-        assert_eq!(class.finals("results"), ["10", "10", "8", "8"], "{words}");
+    for text in ["download/bo_4102_900001_lab.zip", "note", "download"] {
+        assert!(class.grade(text).code <= 1, "{text}");
+        assert_eq!(class.finals("results"), ["10", "10", "8", "8"], "{text}");
     }
     class.lab.write("damaged/cyd_4103_900008_lab.zip", &upload(true)[..40]);
     assert_says(&class.grade("damaged"), &["`cyd_4103_900008_lab.zip` has no sources"]);
-    assert!(!said.err.contains(&format!("`{FIRST}` has no sources")), "{}", said.err);
+    assert!(!output.err.contains(&format!("`{FIRST}` has no sources")), "{}", output.err);
     assert_says(
         &class.decide("results", "student,days_late\ndov,0\n"),
         &["different grades: cyd_4103 8, dov_4104 10"],
@@ -105,12 +105,12 @@ fn two_uploads_of_a_team_need_a_choice_unless_they_have_the_same_code() {
             class.grade(&format!("download/{FIRST} {FLAGS}"));
         }
         for _ in 0..2 {
-            let said = class.grade(&all);
+            let output = class.grade(&all);
             assert_eq!(
-                (said.code, class.finals("results").join(" ")),
+                (output.code, class.finals("results").join(" ")),
                 (0, "10 10 8 8".to_owned()),
                 "{}",
-                said.err
+                output.err
             );
         }
     }

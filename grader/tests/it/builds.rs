@@ -18,10 +18,10 @@ fn code_that_needs_the_optimiser_gets_it() {
     lab.submit("deep", deep);
     lab.submit("plain", HONEST);
     lab.submit("wrong", "pub fn make() -> bool { std::process::abort() }\n");
-    let said = lab.grade(&[]);
+    let output = lab.grade(&[]);
     let all = ["deep", "plain", "wrong"].map(|name| points(&lab, name));
-    assert_eq!(all, [10.0, 10.0, 0.0].map(Some), "{}{}", said.out, said.err);
-    assert!(said.err.contains("build   2 submissions again, optimised"), "{}", said.err);
+    assert_eq!(all, [10.0, 10.0, 0.0].map(Some), "{}{}", output.out, output.err);
+    assert!(output.err.contains("build   2 submissions again, optimised"), "{}", output.err);
     assert!(!lab.read("deep/runs.jsonl").contains("aborted"), "the slow run leaves no trace");
 }
 
@@ -56,10 +56,10 @@ fn a_self_check_uses_the_framework_of_cargo_test_without_its_assertions() {
     fs::File::open(&source).and_then(|file| file.set_modified(time)).expect("the old time");
 
     lab.submit("ann", "pub fn make() -> bool { cfg!(debug_assertions) }\n");
-    let said = lab.grade(&[]);
-    assert_eq!((said.code, points(&lab, "ann")), (0, Some(10.0)), "{}", said.err);
-    let said = lab.grade_to("optimised", &["--profile", "release"]);
-    assert!(said.err.contains("the framework, once"), "{}", said.err);
+    let output = lab.grade(&[]);
+    assert_eq!((output.code, points(&lab, "ann")), (0, Some(10.0)), "{}", output.err);
+    let output = lab.grade_to("optimised", &["--profile", "release"]);
+    assert!(output.err.contains("the framework, once"), "{}", output.err);
 }
 
 /// A source for which the compiler counts to `end`.
@@ -83,8 +83,8 @@ fn a_submission_may_take_as_long_to_build_as_the_reference() {
     let slow = counting_to(500_000);
     lab.write("lab/raft/src/lib.rs", &slow);
     lab.submit("ann", &slow);
-    let said = lab.grade(&[]);
-    assert_eq!((said.code, points(&lab, "ann")), (0, Some(10.0)), "{}", said.err);
+    let output = lab.grade(&[]);
+    assert_eq!((output.code, points(&lab, "ann")), (0, Some(10.0)), "{}", output.err);
 }
 
 #[test]

@@ -83,25 +83,25 @@ impl Class {
     }
 
     /// The grader with these words, of which none has a blank.
-    pub(crate) fn command(&self, words: &str) -> Command {
+    pub(crate) fn command(&self, text: &str) -> Command {
         let mut command = grader();
         command.current_dir(&self.lab.folder).env("LAB_WORKSPACE", "lab");
-        command.env_remove("CARGO_TARGET_DIR").args(words.split_whitespace());
+        command.env_remove("CARGO_TARGET_DIR").args(text.split_whitespace());
         command
     }
 
     /// A grading with one run, into `results` unless the words name another folder.
-    pub(crate) fn grading(&self, words: &str) -> Command {
-        let out = if words.contains("--out") { "" } else { "--out results" };
-        self.command(&format!("{words} {out} --clock virtual --runs 1"))
+    pub(crate) fn grading(&self, text: &str) -> Command {
+        let out = if text.contains("--out") { "" } else { "--out results" };
+        self.command(&format!("{text} {out} --clock virtual --runs 1"))
     }
 
-    pub(crate) fn grade(&self, words: &str) -> GraderOutput {
-        run(self.grading(words))
+    pub(crate) fn grade(&self, text: &str) -> GraderOutput {
+        run(self.grading(text))
     }
 
-    pub(crate) fn run(&self, words: &str) -> GraderOutput {
-        run(self.command(words))
+    pub(crate) fn run(&self, text: &str) -> GraderOutput {
+        run(self.command(text))
     }
 
     /// Writes the table of decisions, and applies it.
@@ -121,9 +121,9 @@ impl Class {
     #[track_caller]
     pub(crate) fn assert_stops(&self, folder: &str, command: Command, texts: &[&str]) {
         let files = self.files(folder);
-        let said = run(command);
-        assert_says(&said, texts);
-        assert!(said.code == 3 && self.files(folder) == files, "{}", said.err);
+        let output = run(command);
+        assert_says(&output, texts);
+        assert!(output.code == 3 && self.files(folder) == files, "{}", output.err);
     }
 
     /// The points of each line, after a late penalty.
@@ -158,14 +158,14 @@ impl Class {
 }
 
 #[track_caller]
-pub(crate) fn assert_says(said: &GraderOutput, texts: &[&str]) {
+pub(crate) fn assert_says(output: &GraderOutput, texts: &[&str]) {
     for text in texts {
-        assert!(said.err.contains(text), "`{text}` is not in\n{}{}", said.out, said.err);
+        assert!(output.err.contains(text), "`{text}` is not in\n{}{}", output.out, output.err);
     }
 }
 
 /// Grades with a new export, which has these cells for 2A.
-pub(crate) fn grade_with(class: &Class, words: &str, cells: [&str; 4]) -> GraderOutput {
+pub(crate) fn grade_with(class: &Class, text: &str, cells: [&str; 4]) -> GraderOutput {
     class.lab.write("new.csv", export(LAB, cells));
-    class.grade(&format!("{words} --roster new.csv"))
+    class.grade(&format!("{text} --roster new.csv"))
 }

@@ -64,9 +64,9 @@ fn a_name_that_is_a_tag_stays_text() {
 
     let mut merge = grader();
     merge.current_dir(&lab.folder).args(["merge", "results", "--out", "all"]);
-    let said = run(merge);
+    let output = run(merge);
     let page = fs::read_to_string(lab.folder.path().join("all/class.html"))
-        .unwrap_or_else(|error| panic!("{error}\n{}", said.err));
+        .unwrap_or_else(|error| panic!("{error}\n{}", output.err));
     assert_eq!(data(&page)["submissions"][0]["name"], name);
     assert_eq!(page.matches("<script").count(), 2, "the data and the script of the page");
 }

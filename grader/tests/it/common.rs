@@ -222,9 +222,9 @@ pub(crate) fn json_paths(value: &Value) -> BTreeSet<String> {
 
 /// The fields in the table of `docs/formats.md` that follows `words`, and in the table after the
 /// next heading.
-pub(crate) fn documented_after(words: &str) -> BTreeSet<String> {
+pub(crate) fn documented_after(text: &str) -> BTreeSet<String> {
     let page = include_str!("../../../docs/formats.md");
-    let (_, page) = page.split_once(words).expect("the words");
+    let (_, page) = page.split_once(text).expect("the words");
     let rows = page.lines().skip_while(|line| !line.starts_with("|---")).skip(1);
     rows.take_while(|line| line.starts_with('|'))
         .filter_map(|line| line.strip_prefix("| `")?.split_once('`'))

@@ -7,10 +7,10 @@ use crate::common::{Fixture, grader, run};
 
 #[track_caller]
 fn assert_refused(fixture: &Fixture, expected: &str) {
-    let said = fixture.run(&["--clock", "virtual"]);
-    assert_eq!(said.code, 3, "{}{}", said.out, said.err);
-    assert_eq!(said.out, "", "the grader ran no test");
-    assert_eq!(said.err.trim_end(), expected.trim());
+    let output = fixture.run(&["--clock", "virtual"]);
+    assert_eq!(output.code, 3, "{}{}", output.out, output.err);
+    assert_eq!(output.out, "", "the grader ran no test");
+    assert_eq!(output.err.trim_end(), expected.trim());
 }
 
 fn two_tests() -> Fixture {
@@ -19,8 +19,8 @@ fn two_tests() -> Fixture {
 
 #[test]
 fn a_correct_file_is_accepted() {
-    let said = Fixture::new(&["passes"]).run(&["--clock", "virtual"]);
-    assert_eq!(said.code, 0, "{}{}", said.out, said.err);
+    let output = Fixture::new(&["passes"]).run(&["--clock", "virtual"]);
+    assert_eq!(output.code, 0, "{}{}", output.out, output.err);
 }
 
 #[test]
@@ -50,9 +50,13 @@ means   nothing was graded and no result was changed; exit code 3",
 #[test]
 fn a_part_without_points_needs_no_sum_and_gives_no_points() {
     let fixture = two_tests().changed("points = 20", "points = 0");
-    let said = fixture.run(&["--clock", "virtual"]);
-    assert_eq!(said.code, 1, "its tests run nevertheless\n{}", said.err);
-    assert!(said.out.contains("total 0 of 0 points; 4 runs: 2 passed, 2 failed"), "{}", said.out);
+    let output = fixture.run(&["--clock", "virtual"]);
+    assert_eq!(output.code, 1, "its tests run nevertheless\n{}", output.err);
+    assert!(
+        output.out.contains("total 0 of 0 points; 4 runs: 2 passed, 2 failed"),
+        "{}",
+        output.out
+    );
 }
 
 #[test]
@@ -118,13 +122,13 @@ means   nothing was graded and no result was changed; exit code 3",
 #[test]
 fn tests_and_parts_without_a_line_do_not_count_and_get_one_note() {
     let fixture = Fixture::new(&["passes"]);
-    let said = fixture.run(&["--clock", "virtual"]);
-    assert!(!said.err.contains("note"), "the file names every test\n{}", said.err);
+    let output = fixture.run(&["--clock", "virtual"]);
+    assert!(!output.err.contains("note"), "the file names every test\n{}", output.err);
     let tests = "2A::passes\n2A::fails\n3A::fails\n3A::aborts\n";
     std::fs::write(fixture.path("battery.tests"), tests).expect("the list");
-    let said = fixture.run(&["--clock", "virtual"]);
-    assert_eq!((said.code, said.counts().as_str()), (0, "2 runs: 2 passed"), "{}", said.err);
-    let notes: Vec<&str> = said.err.lines().filter(|line| line.starts_with("note")).collect();
+    let output = fixture.run(&["--clock", "virtual"]);
+    assert_eq!((output.code, output.counts().as_str()), (0, "2 runs: 2 passed"), "{}", output.err);
+    let notes: Vec<&str> = output.err.lines().filter(|line| line.starts_with("note")).collect();
     let note = "note    `points.toml` does not name 3 of the battery's tests, so they do not run and \
                 do not count: 2A::fails, part 3A";
     assert_eq!(notes, [note]);
@@ -135,35 +139,43 @@ fn a_crate_that_students_do_not_write_is_named() {
     let with_crate =
         |name| two_tests().changed("points = 20", &format!("points = 20\ncrate = {name:?}"));
     assert_eq!(with_crate("kvraft").run(&["--clock", "virtual"]).code, 1);
-    let said = with_crate("kvrat").run(&["--clock", "virtual"]);
-    assert_eq!(said.code, 3, "{}", said.err);
-    assert!(said.err.contains("part 2A needs the crate `kvrat`"), "{}", said.err);
+    let output = with_crate("kvrat").run(&["--clock", "virtual"]);
+    assert_eq!(output.code, 3, "{}", output.err);
+    assert!(output.err.contains("part 2A needs the crate `kvrat`"), "{}", output.err);
 }
 
 #[test]
 fn a_misspelt_key_is_named_with_its_line() {
     let fixture = two_tests().changed("real_cpu_s", "real_cpus");
-    let said = fixture.run(&[]);
-    assert_eq!(said.code, 3, "{}", said.err);
+    let output = fixture.run(&[]);
+    assert_eq!(output.code, 3, "{}", output.err);
     let what = "error[config]: `points.toml` is not a valid points file\n  \
                 points.toml:12  unknown field `real_cpus`, expected one of";
-    assert!(said.err.starts_with(what), "{}", said.err);
+    assert!(output.err.starts_with(what), "{}", output.err);
 }
 
 #[test]
 fn half_points_are_named() {
     for half in ["fails = 9.5", "fails = { points = 9.5, real_s = 1 }"] {
-        let said = two_tests().changed("fails = 10", half).run(&[]);
-        assert!(said.err.contains("points.toml:21  `9.5` is not a whole number"), "{}", said.err);
+        let output = two_tests().changed("fails = 10", half).run(&[]);
+        assert!(
+            output.err.contains("points.toml:21  `9.5` is not a whole number"),
+            "{}",
+            output.err
+        );
     }
 }
 
 #[test]
 fn a_curve_that_leaves_no_room_is_named() {
     let fixture = two_tests().changed("\"quadratic\"", "{ linear-above = 100 }");
-    let said = fixture.run(&[]);
-    assert_eq!(said.code, 3, "{}", said.err);
-    assert!(said.err.contains("the curve of part 2A is linear above 100 percent"), "{}", said.err);
+    let output = fixture.run(&[]);
+    assert_eq!(output.code, 3, "{}", output.err);
+    assert!(
+        output.err.contains("the curve of part 2A is linear above 100 percent"),
+        "{}",
+        output.err
+    );
 }
 
 #[test]
@@ -187,11 +199,11 @@ fn the_points_of_the_battery_add_up() {
     let workspace = Path::new(env!("CARGO_MANIFEST_DIR")).parent().expect("the workspace");
     let mut command = grader();
     command.arg("--workspace").arg(workspace).arg("9Z");
-    let said = run(command);
-    assert_eq!(said.code, 3, "{}", said.err);
+    let output = run(command);
+    assert_eq!(output.code, 3, "{}", output.err);
     assert!(
-        said.err.starts_with("error[usage]: there is no part and no test `9Z`"),
+        output.err.starts_with("error[usage]: there is no part and no test `9Z`"),
         "{}",
-        said.err
+        output.err
     );
 }

@@ -45,8 +45,8 @@ fn a_copy_can_be_merged_again_and_after_an_undo() {
     class.grade(&format!("{BO} --out copy"));
     for (table, ada) in [("student,points\nada,3\n", "3"), ("student,points\n", "10")] {
         class.decide("copy", table);
-        for words in ["merge copy --out results", "undo results", "merge copy --out results"] {
-            class.run(words);
+        for text in ["merge copy --out results", "undo results", "merge copy --out results"] {
+            class.run(text);
         }
         assert_eq!(class.finals("results"), [ada, "10", "8", "0"]);
     }

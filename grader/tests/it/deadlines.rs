@@ -7,13 +7,13 @@ const GRADEBOOK: &str = "term/gradebook.csv";
 const MERGE: &str = "merge results second --out term";
 
 /// At the second deadline, Ada has no points, and the others have all.
-fn with_second(words: &str) -> Class {
+fn with_second(text: &str) -> Class {
     let class = Class::graded();
     for name in NAMES {
         class.lab.write(&format!("next/{name}_910001_lab.zip"), upload(name != "ada_4101"));
     }
     class.lab.write("next.csv", export(COLUMNS, [",,"; 4]));
-    class.grade(&format!("next {words} --out second"));
+    class.grade(&format!("next {text} --out second"));
     class
 }
 
@@ -25,12 +25,12 @@ fn the_total_has_grades_by_hand_and_leaves_out_an_excuse() {
         if is_known_to_deadline {
             class.grade("download --roster new.csv");
         }
-        let said = class.run(&format!("{MERGE} --roster new.csv --column Labs"));
-        assert_says(&said, &["gets 10 for dov_4104, out of only 10"]);
+        let output = class.run(&format!("{MERGE} --roster new.csv --column Labs"));
+        assert_says(&output, &["gets 10 for dov_4104, out of only 10"]);
         assert!(
-            said.out.contains("bo_4102: 2A: points set to 9") && !said.err.contains("mixed"),
+            output.out.contains("bo_4102: 2A: points set to 9") && !output.err.contains("mixed"),
             "{}",
-            said.out
+            output.out
         );
         assert_says(&class.run(MERGE), &["saved   nothing"]);
         assert_eq!(
@@ -49,9 +49,9 @@ fn the_total_has_grades_by_hand_and_leaves_out_an_excuse() {
 fn a_term_has_decisions_of_its_own() {
     let class = with_second("2B --roster next.csv");
     class.run(MERGE);
-    let said =
+    let output =
         class.decide("term", "student,points,dropped,deadline\nada,12,,\nbo,5,,2a\ncyd,,yes,\n");
-    assert_says(&said, &["the total of ada_4101 is in no column"]);
+    assert_says(&output, &["the total of ada_4101 is in no column"]);
     assert_says(&class.run(MERGE), &["2A gives bo_4102 0, but the term's decision stays"]);
     assert_eq!(class.finals("term"), ["12", "15", "10"]);
     assert_eq!(class.imported(GRADEBOOK, LAB), ["4101 10", "4102 5", "4104 "]);
@@ -112,8 +112,8 @@ fn neither_a_copy_nor_a_new_folder_takes_a_decision_out_of_the_term() {
     class.grade(&format!("{BO} --out copy"));
     class.run("merge copy --out term");
     assert_eq!(class.finals("term"), ["10", "20", "20", "10"]);
-    for words in ["merge copy --out results", "undo results", MERGE] {
-        class.run(words);
+    for text in ["merge copy --out results", "undo results", MERGE] {
+        class.run(text);
     }
     assert_eq!(class.finals("term"), ["10", "10", "20", "10"]);
     class.grade("download 2A --out new");
@@ -158,8 +158,8 @@ fn a_total_names_a_grade_that_it_cannot_count() {
 #[test]
 fn a_merge_advises_an_import_only_with_a_new_export() {
     let class = with_second("2B --roster next.csv");
-    let said = class.run(MERGE).err;
-    assert!(said.contains("name a new export") && !said.contains("import  "), "{said}");
+    let output = class.run(MERGE).err;
+    assert!(output.contains("name a new export") && !output.contains("import  "), "{output}");
     class.lab.write("new.csv", export(COLUMNS, ["10,,", ",,", ",,", ",,"]));
     assert_says(&class.run(&format!("{MERGE} --roster new.csv")), &["import  term/gradebook.csv"]);
 }

@@ -67,8 +67,8 @@ wide("\u{feff}reason\tstudent\tadjustment\tpoints\r\n\"a\nb\"\tbo\t\t7.50\r\n\ta
 "\u{feff}sep=,\nLab 2A\nstudent, points, adjustment, days late\nbo, 7.5\nada,, '-1\nada,,,0\n".into(),
 ] {
 class.lab.write("results/decisions.csv", table);
-let said = class.run("decide results");
-assert_eq!(class.finals("results"), ["9", "7.5", "8", "0"], "{}", said.err);
+let output = class.run("decide results");
+assert_eq!(class.finals("results"), ["9", "7.5", "8", "0"], "{}", output.err);
 class.run("undo results");
 assert_eq!(class.finals("results"), ["10", "0", "8", "0"]);
 }
@@ -99,8 +99,8 @@ fn a_mistake_in_the_table_stops_each_command() {
 fn no_command_loses_an_edit_of_the_decisions() {
     let class = Class::graded();
     class.lab.write("results/decisions.csv", "student,points,ticket\nbo,9,T-17\n");
-    for words in ["undo results", "merge results --out other"] {
-        class.assert_stops("results", class.command(words), &["edits that do not count yet"]);
+    for text in ["undo results", "merge results --out other"] {
+        class.assert_stops("results", class.command(text), &["edits that do not count yet"]);
     }
     class.lab.write("new.csv", export(LAB, ["4", "", "", ""]));
     assert_says(

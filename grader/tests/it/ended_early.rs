@@ -38,9 +38,9 @@ fn a_submission_that_was_not_built_before_ctrl_c_is_not_graded() {
     let staged = lab.folder.path().join("results/.new/ann/report.md");
     wait_until("report of ann", &grader, || staged.exists());
     signal(&grader, "-INT");
-    let said = grader.wait_with_output().expect("it ends");
-    assert_eq!(said.status.code(), Some(130));
-    let table = String::from_utf8(said.stdout).expect("text");
+    let output = grader.wait_with_output().expect("it ends");
+    assert_eq!(output.status.code(), Some(130));
+    let table = String::from_utf8(output.stdout).expect("text");
     assert!(table.contains("\n  ann         not graded  ? / 10"), "{table}");
     assert!(lab.read("scores.csv").contains("ann,not graded,0,0,10,10,\"incomplete"));
     assert_eq!(lab.json("summary.json")["submissions"][0]["status"], "not_begun");
@@ -88,11 +88,11 @@ fn the_next_grading_removes_what_a_killed_one_left() {
 
     lab.submit("ann", GOOD);
     let mut command = lab.command("submissions", "results", &[]);
-    let said = run({
+    let output = run({
         command.env("TMPDIR", &temporary);
         command
     });
-    assert_eq!((said.code, left()), (1, 0), "{}", said.err);
+    assert_eq!((output.code, left()), (1, 0), "{}", output.err);
     assert_eq!(names("temporary"), ["foreign"]);
     lab.assert_found("ann", "graded", "");
 }

@@ -94,9 +94,9 @@ fn partners_on_canvas_who_are_graded_individually_read_no_decision_and_no_late_p
     let files = delivered(&class, canvas);
     let personal = [("ada_4101", "decided"), ("bo_4102", "excused"), ("cyd_4103", "% off")];
     assert_eq!(files.len(), personal.len());
-    for (shared, (name, words)) in files.values().map(|it| report(it)).zip(personal) {
-        assert!(class.lab.read(&format!("{name}/report.html")).contains(words), "{name}");
-        assert!(!shared.contains(words) && !shared.contains("Final grade"), "{shared}");
+    for (shared, (name, text)) in files.values().map(|it| report(it)).zip(personal) {
+        assert!(class.lab.read(&format!("{name}/report.html")).contains(text), "{name}");
+        assert!(!shared.contains(text) && !shared.contains("Final grade"), "{shared}");
     }
 }
 

@@ -43,8 +43,8 @@ pub(crate) fn files(folder: &Path) -> BTreeSet<String> {
 #[test]
 fn the_hand_out_has_the_skeletons_and_no_part_of_a_solution() {
     let folder = tempfile::tempdir().expect("a folder");
-    let said = handout(project(), folder.path());
-    assert_eq!(said.code, 0, "{}", said.err);
+    let output = handout(project(), folder.path());
+    assert_eq!(output.code, 0, "{}", output.err);
     let files = files(folder.path());
     for wanted in [
         "Cargo.toml",
@@ -92,8 +92,8 @@ fn cargo_finds_everything_that_its_manifests_name() {
     cargo.current_dir(folder.path()).args(["tree", "--offline", "--locked", "--workspace"]);
     // `cargo test` does not download the dependencies of `serve`. Cargo still reads its manifest.
     cargo.args(["--exclude", "lab-serve"]);
-    let said = cargo.output().expect("cargo");
-    assert!(said.status.success(), "{}", String::from_utf8_lossy(&said.stderr));
+    let output = cargo.output().expect("cargo");
+    assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
 }
 
 #[test]
@@ -162,9 +162,9 @@ fn messages_have_the_field_names_of_the_reference() {
 fn a_hand_out_does_not_overwrite_files() {
     let folder = tempfile::tempdir().expect("a folder");
     fs::write(folder.path().join("mine.txt"), "work of weeks").expect("a file");
-    let said = handout(project(), folder.path());
-    assert_eq!(said.code, 3, "{}", said.err);
-    assert!(said.err.contains("is not empty"), "{}", said.err);
+    let output = handout(project(), folder.path());
+    assert_eq!(output.code, 3, "{}", output.err);
+    assert!(output.err.contains("is not empty"), "{}", output.err);
     assert_eq!(files(folder.path()).len(), 1, "the grader wrote no file");
 }
 
@@ -173,9 +173,9 @@ fn a_hand_out_has_no_hand_outs() {
     let first = tempfile::tempdir().expect("one");
     let second = tempfile::tempdir().expect("two");
     assert_eq!(handout(project(), first.path()).code, 0);
-    let said = handout(first.path(), &second.path().join("again"));
-    assert_eq!(said.code, 3, "{}", said.err);
-    assert!(said.err.contains("a hand-out has no hand-outs"), "{}", said.err);
+    let output = handout(first.path(), &second.path().join("again"));
+    assert_eq!(output.code, 3, "{}", output.err);
+    assert!(output.err.contains("a hand-out has no hand-outs"), "{}", output.err);
     assert!(!second.path().join("again").exists(), "no empty folder is left");
 }
 
@@ -214,8 +214,8 @@ fn check_with_cargo(script: &str) -> (PathBuf, String) {
     command.env("LAB_WORKSPACE", workspace.path()).env("CARGO", &cargo).env("SEEN", &seen);
     command.env("POINTS", crate::small_lab::POINTS);
     command.args(["handout", "--check"]);
-    let said = run(command);
-    (workspace.path().to_owned(), fs::read_to_string(seen).expect(&said.err))
+    let output = run(command);
+    (workspace.path().to_owned(), fs::read_to_string(seen).expect(&output.err))
 }
 
 /// Cargo distinguishes the crates of the hand-out and of the project only by their folder in the
@@ -246,9 +246,9 @@ fn a_check_gives_cargo_new_sources_for_each_build() {
     assert!(4 <= seen.lines().count() && seen.lines().all(|age| age == "new"), "{seen}");
 }
 
-pub(crate) fn handout_with(workspace: &Path, folder: &Path, words: &[&str]) -> GraderOutput {
+pub(crate) fn handout_with(workspace: &Path, folder: &Path, text: &[&str]) -> GraderOutput {
     let mut command = common::grader();
-    command.env("LAB_WORKSPACE", workspace).arg("handout").arg(folder).args(words);
+    command.env("LAB_WORKSPACE", workspace).arg("handout").arg(folder).args(text);
     run(command)
 }
 
@@ -299,11 +299,11 @@ fn a_hand_out_has_all_public_parts_and_no_hidden_one() {
     // A hidden part may have the name of an optional one.
     let points = format!("hidden = \"../../own\"\n{public}{own}{}", own.replace("2H", "5A"));
     fs::write(workspace.path().join("tests/grading.toml"), points).expect("the points");
-    let said = handout(workspace.path(), folder.path());
+    let output = handout(workspace.path(), folder.path());
     assert_eq!(
         fs::read_to_string(folder.path().join("tests/grading.toml")).ok(),
         Some(public),
         "{}",
-        said.err
+        output.err
     );
 }

@@ -12,8 +12,8 @@ use crate::handout::{CRATES, files, handout_with, project};
 
 fn hand_out(parts: &[&str]) -> TempDir {
     let folder = tempfile::tempdir().expect("a folder");
-    let said = handout_with(project(), folder.path(), parts);
-    assert_eq!((said.code, said.err.lines().count()), (0, 1), "{}", said.err);
+    let output = handout_with(project(), folder.path(), parts);
+    assert_eq!((output.code, output.err.lines().count()), (0, 1), "{}", output.err);
     folder
 }
 
@@ -78,8 +78,8 @@ fn dead_links(folder: &Path) -> Vec<String> {
 
 fn has_anchor(page: &str, anchor: &str) -> bool {
     let slug = |heading: &str| {
-        let words = heading.trim_start_matches('#').trim().to_lowercase().replace(' ', "-");
-        words.replace(|it: char| !it.is_alphanumeric() && it != '-' && it != '_', "")
+        let text = heading.trim_start_matches('#').trim().to_lowercase().replace(' ', "-");
+        text.replace(|it: char| !it.is_alphanumeric() && it != '-' && it != '_', "")
     };
     page.contains(&format!("<a id=\"{anchor}\">"))
         || page.lines().any(|line| line.starts_with('#') && slug(line) == anchor)

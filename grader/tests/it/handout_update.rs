@@ -49,9 +49,9 @@ fn an_update_adds_a_stage_and_never_touches_the_crates_of_a_student() {
     fs::remove_dir_all(student.join("kvsrv")).expect("a crate that older hand-outs lack");
 
     assert_eq!(handout_with(project(), course, &["2B", "--update"]).code, 0);
-    let said = handout_with(course, student, &["--update"]);
-    assert_eq!(parts(student), ["2A", "2B"], "{}", said.err);
-    assert!(said.err.contains("your own `.cargo/config.toml` stays"), "{}", said.err);
+    let output = handout_with(course, student, &["--update"]);
+    assert_eq!(parts(student), ["2A", "2B"], "{}", output.err);
+    assert!(output.err.contains("your own `.cargo/config.toml` stays"), "{}", output.err);
     let read = |name: &str| fs::read_to_string(student.join(name)).ok();
     for name in
         ["kvsrv/Cargo.toml", "kvsrv/src/lock.rs", "kvraft/Cargo.toml", "kvraft/.cargo/config.toml"]
@@ -103,9 +103,13 @@ fn the_hand_out_of_each_release_becomes_a_present_one() {
         let stage = Vec::from_iter(stage.split_whitespace());
         assert_eq!(handout_with(project(), fresh, &stage).code, 0);
 
-        let said = handout_with(fresh, old, &["--update"]);
-        assert!(said.code == 0 && !said.err.contains("out of date"), "{release}: {}", said.err);
-        assert!(!said.err.contains("your own"), "{release}: {}", said.err);
+        let output = handout_with(fresh, old, &["--update"]);
+        assert!(
+            output.code == 0 && !output.err.contains("out of date"),
+            "{release}: {}",
+            output.err
+        );
+        assert!(!output.err.contains("your own"), "{release}: {}", output.err);
 
         let mut after = contents(old);
         for (path, bytes) in &before {
@@ -128,10 +132,10 @@ fn the_hand_out_of_each_release_becomes_a_present_one() {
 
         let mut cargo = Command::new(env!("CARGO"));
         cargo.args(["tree", "--offline", "--locked"]).current_dir(old);
-        let said = run(cargo);
+        let output = run(cargo);
         // Another test may hold cargo's lock.
-        let warnings = Vec::from_iter(said.err.lines().filter(|it| !it.contains("Blocking")));
-        assert_eq!((said.code, warnings), (0, Vec::new()), "{release}");
+        let warnings = Vec::from_iter(output.err.lines().filter(|it| !it.contains("Blocking")));
+        assert_eq!((output.code, warnings), (0, Vec::new()), "{release}");
     }
 }
 
@@ -148,9 +152,9 @@ fn a_student_may_use_the_names_that_the_lab_has_given_up() {
     fs::create_dir_all(folder.path().join("harness/src")).expect("a folder");
     own.iter().for_each(|file| fs::write(file, "mine").expect("a file"));
 
-    let said = handout_with(project(), folder.path(), &["--update"]);
+    let output = handout_with(project(), folder.path(), &["--update"]);
 
-    assert!(said.err.contains(" 0 files changed"), "{}", said.err);
+    assert!(output.err.contains(" 0 files changed"), "{}", output.err);
     assert!(own.iter().all(|file| file.exists()) && !folder.path().join(".before-update").exists());
 }
 
@@ -159,8 +163,12 @@ fn an_update_says_if_cargo_cannot_refresh_the_lock_file() {
     let folder = tempfile::tempdir().expect("a folder");
     assert_eq!(handout(project(), folder.path()).code, 0);
     fs::write(folder.path().join("raft/Cargo.toml"), "[package").expect("a file");
-    let said = handout_with(project(), folder.path(), &["--update"]);
-    assert!(said.code == 0 && said.err.contains("`Cargo.lock` may be out of date"), "{}", said.err);
+    let output = handout_with(project(), folder.path(), &["--update"]);
+    assert!(
+        output.code == 0 && output.err.contains("`Cargo.lock` may be out of date"),
+        "{}",
+        output.err
+    );
 }
 
 #[test]
@@ -168,8 +176,8 @@ fn an_update_names_new_parts_other_points_and_names_that_become_ambiguous() {
     let folder = tempfile::tempdir().expect("a folder");
     let old = folder.path();
     assert_eq!(handout(project(), old).code, 0);
-    let said = handout_with(project(), old, &["--update"]);
-    assert_eq!(said.err.lines().count(), 1, "nothing has changed\n{}", said.err);
+    let output = handout_with(project(), old, &["--update"]);
+    assert_eq!(output.err.lines().count(), 1, "nothing has changed\n{}", output.err);
 
     // It now looks like an edited hand-out of a release without lab 1, `watch!` and `confirm_read`.
     let path = old.join("tests/grading.toml");
@@ -190,9 +198,9 @@ fn an_update_names_new_parts_other_points_and_names_that_become_ambiguous() {
         fs::write(old.join("raft/src").join(file), text).expect("a file");
     }
 
-    let said = handout_with(project(), old, &["--update"]);
+    let output = handout_with(project(), old, &["--update"]);
     let kept = old.join(".before-update/1/tests/grading.toml");
-    for words in [
+    for message in [
         "adds    part 1A, with 10 points\n",
         "adds    the crate `kvsrv`\n",
         "part 2A now has 15 points, and had 30\n",
@@ -201,9 +209,9 @@ fn an_update_names_new_parts_other_points_and_names_that_become_ambiguous() {
         "labrt now has a `watch` too, and raft/src/globs.rs imports `labrt::*`",
         "now has a `confirm_read` too; rename the one in raft/src/methods.rs",
     ] {
-        assert!(said.err.contains(words), "`{words}` is not in\n{}", said.err);
+        assert!(output.err.contains(message), "`{message}` is not in\n{}", output.err);
     }
-    assert_eq!(said.err.matches("now has a `").count(), 2, "{}", said.err);
+    assert_eq!(output.err.matches("now has a `").count(), 2, "{}", output.err);
     assert_eq!(fs::read_to_string(kept).ok(), Some(points.to_string()));
 }
 
@@ -215,8 +223,8 @@ fn a_student_may_have_an_own_folder_named_handout() {
     fs::create_dir(folder.path().join("handout")).expect("a folder");
     fs::write(&sheet, "the task").expect("a file");
 
-    let said = handout_with(project(), folder.path(), &["--update"]);
+    let output = handout_with(project(), folder.path(), &["--update"]);
 
-    assert_eq!(said.code, 0, "{}", said.err);
+    assert_eq!(output.code, 0, "{}", output.err);
     assert!(sheet.exists());
 }

@@ -31,9 +31,9 @@ fn lab() -> Lab {
 fn hidden_tests_count_if_the_command_or_the_file_of_points_names_them() {
     let lab = lab();
     lab.submit("eve", "compile_error!(include_str!(\"../../tests/tests/hidden/more.rs\"));");
-    let said = lab.grade(&["--hidden", "own"]);
+    let output = lab.grade(&["--hidden", "own"]);
     let points = || lab.columns("results/scores.csv", &["status", "2H", "total"]);
-    assert_eq!(points(), ["graded 5 15", "refused 0 0"], "{}", said.err);
+    assert_eq!(points(), ["graded 5 15", "refused 0 0"], "{}", output.err);
     assert!(!lab.read("eve/report.md").contains("the trick"));
     let binding = fs::read_to_string(lab.folder.path().join("lab/tests/tests/battery.rs"));
     assert!(!binding.expect("the binding").contains("hidden"));
@@ -42,8 +42,13 @@ fn hidden_tests_count_if_the_command_or_the_file_of_points_names_them() {
     lab.write("own/more.rs", "pub const NAME: &str = \"2H::own\";\n");
     assert!(lab.grade(&[]).err.contains("changed the hidden tests"));
     assert_eq!(points()[0], "graded 5 15");
-    let said = lab.run(&["2H", "--grading", "points.toml"]);
-    assert!(said.out.contains("total 5 of 5 points"), "the working tree\n{}{}", said.out, said.err);
+    let output = lab.run(&["2H", "--grading", "points.toml"]);
+    assert!(
+        output.out.contains("total 5 of 5 points"),
+        "the working tree\n{}{}",
+        output.out,
+        output.err
+    );
 }
 
 #[test]
@@ -57,8 +62,8 @@ fn a_mistake_in_hidden_tests_is_named_and_costs_no_student_anything() {
     ] {
         let lab = lab();
         lab.write(file, text);
-        let said = lab.grade(&["--hidden", folder]);
-        assert!(said.code == 3 && said.err.contains(says), "{}", said.err);
+        let output = lab.grade(&["--hidden", folder]);
+        assert!(output.code == 3 && output.err.contains(says), "{}", output.err);
         assert!(!lab.folder.path().join("results").exists());
     }
 }

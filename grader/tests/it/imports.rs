@@ -28,9 +28,9 @@ fn a_column_with_other_grades_is_never_guessed() {
 fn excuses_and_grades_by_hand_stay_and_are_listed() {
     let class = Class::new();
     class.lab.write("export.csv", export(LAB, ["7.50", "EX", "", "3"]));
-    let said = class.grade(&format!("download {FLAGS} --column 2A"));
+    let output = class.grade(&format!("download {FLAGS} --column 2A"));
     assert_says(
-        &said,
+        &output,
         &[
             "ada_4101 has `7.50` in `Lab 2A (1)` (entered by hand), and not 10",
             "bo_4102 has `EX` in `Lab 2A (1)` (excused)",
@@ -111,11 +111,11 @@ fn moodle_needs_a_new_worksheet_for_a_late_student_and_a_tick_for_a_correction()
     class.lab.write("moodle/Ada_1_assignsubmission_file/lab.zip", upload(false));
     class.lab.write("later/Bo_2_assignsubmission_file/lab.zip", upload(true));
     class.grade(&format!("moodle {FLAGS}"));
-    let said = class.grade("later/Bo_2_assignsubmission_file");
-    assert_says(&said, &["it is older than the upload of Bo_2", "Allow updating records"]);
+    let output = class.grade("later/Bo_2_assignsubmission_file");
+    assert_says(&output, &["it is older than the upload of Bo_2", "Allow updating records"]);
     class.lab.write("export.csv", worksheet("Submitted for grading - 2 days 10 hours late"));
-    let said = class.grade("later/Bo_2_assignsubmission_file --roster export.csv");
-    assert_says(&said, &["Bo_2 from 10 to 8: 3 days late"]);
+    let output = class.grade("later/Bo_2_assignsubmission_file --roster export.csv");
+    assert_says(&output, &["Bo_2 from 10 to 8: 3 days late"]);
 }
 
 #[test]
@@ -232,8 +232,8 @@ fn deleting_an_adopted_grade_leaves_the_instructors_row() {
     assert_eq!(class.finals("results")[2], "5");
 
     let table = class.lab.read("decisions.csv");
-    let said = class.decide("results", &table.replace("-2", "-1"));
-    assert_says(&said, &["points set to 5 here, and points adjusted by -1"]);
+    let output = class.decide("results", &table.replace("-2", "-1"));
+    assert_says(&output, &["points set to 5 here, and points adjusted by -1"]);
     let own = Vec::from_iter(table.lines().filter(|row| !row.contains("entered"))).join("\n");
     assert_says(
         &class.decide("results", &own),

@@ -36,8 +36,8 @@ fn a_self_check_does_not_have_the_crate_that_its_student_added() {
     let lab = lab_with_an_added_crate();
     lab.submit("with", USES_HELPER);
     lab.submit("without", GOOD);
-    let said = lab.grade(&[]);
-    assert!(said.err.contains("warning raft/Cargo.toml adds `helper` to [dep"), "{}", said.err);
+    let output = lab.grade(&[]);
+    assert!(output.err.contains("warning raft/Cargo.toml adds `helper` to [dep"), "{}", output.err);
     lab.assert_found("with", "does_not_compile", "a submission cannot add dependencies");
     lab.assert_found("without", "graded", "");
 }
@@ -47,8 +47,8 @@ fn a_grading_has_the_crate_that_the_instructor_added_to_the_project() {
     let lab = lab_with_an_added_crate();
     lab.write("lab/handout/workspace.toml", "");
     lab.submit("with", USES_HELPER);
-    let said = lab.grade(&[]);
-    assert!(!said.err.contains("adds `helper`"), "{}", said.err);
+    let output = lab.grade(&[]);
+    assert!(!output.err.contains("adds `helper`"), "{}", output.err);
     lab.assert_found("with", "graded", "");
 }
 
@@ -122,11 +122,11 @@ fn a_folder_in_which_the_sandbox_forbids_everything_is_named() {
         command.env("LAB_SANDBOX_WITHOUT", "folder-rules");
         run(command)
     };
-    let said = grade(&[]);
-    let has_rules = said.err.contains("sandbox: contained") && !said.err.contains("is too old");
+    let output = grade(&[]);
+    let has_rules = output.err.contains("sandbox: contained") && !output.err.contains("is too old");
     if common::machine_has("Landlock for builds", has_rules) {
-        assert_eq!(said.code, 3, "{}", said.err);
-        assert!(said.err.contains("such as WSL's `/mnt/c`"), "{}", said.err);
+        assert_eq!(output.code, 3, "{}", output.err);
+        assert!(output.err.contains("such as WSL's `/mnt/c`"), "{}", output.err);
     }
     grade(&["--sandbox", "only-watched"]);
     lab.assert_found("good", "graded", "");
@@ -141,8 +141,8 @@ fn sh_can_run_a_script_with_crlf() {
     fs::write(folder.path().join("grader/help/stress.txt"), "the help").expect("a file");
     let mut shell = Command::new("sh");
     shell.args(["grade.sh", "stress", "--help"]).current_dir(&folder);
-    let said = run(shell);
-    assert_eq!((said.code, said.out.as_str(), said.err.as_str()), (0, "the help", ""));
+    let output = run(shell);
+    assert_eq!((output.code, output.out.as_str(), output.err.as_str()), (0, "the help", ""));
 }
 
 #[test]
@@ -165,9 +165,9 @@ fn the_script_builds_no_grader_if_the_installed_one_has_its_sources() {
         let mut shell = Command::new("sh");
         let install = "printf %s \"$0\" >bin/raftlab && chmod +x bin/raftlab && sh grade.sh 2A";
         shell.args(["-c", install, &script]).current_dir(&folder).env("PATH", &path);
-        let said = run(shell);
-        let seen = (said.out == "ran 2A\n", said.err.contains("build   the grader"));
-        assert_eq!(seen, (is_used, !is_used), "{answer}: {}{}", said.out, said.err);
+        let output = run(shell);
+        let seen = (output.out == "ran 2A\n", output.err.contains("build   the grader"));
+        assert_eq!(seen, (is_used, !is_used), "{answer}: {}{}", output.out, output.err);
     }
 }
 
@@ -182,9 +182,9 @@ fn many_jobs_work_with_few_open_files() {
         shell.args(["-c", &format!("{limit} && exec \"$@\""), "sh"]).current_dir(&fixture.folder);
         shell.arg(grader.get_program()).args(grader.get_args());
         shell.envs(grader.get_envs().filter_map(|(name, value)| Some((name, value?))));
-        let said = run(shell);
-        assert_eq!(said.code, 0, "{limit}: {}{}", said.out, said.err);
-        assert_eq!(said.err.contains(note), is_noted, "{limit}: {}", said.err);
+        let output = run(shell);
+        assert_eq!(output.code, 0, "{limit}: {}{}", output.out, output.err);
+        assert_eq!(output.err.contains(note), is_noted, "{limit}: {}", output.err);
     }
 }
 
@@ -210,7 +210,7 @@ fn a_hand_out_may_be_below_the_project_or_a_hand_out_and_no_other_settings() {
         fs::write(folder.path().join(".cargo/config.toml"), &settings).expect("a file");
         let mut shell = Command::new("sh");
         shell.arg("lab/grade.sh").current_dir(&folder);
-        let said = run(shell);
-        assert_eq!(said.err.contains("cargo would obey"), is_refused, "{settings}{}", said.err);
+        let output = run(shell);
+        assert_eq!(output.err.contains("cargo would obey"), is_refused, "{settings}{}", output.err);
     }
 }

@@ -70,8 +70,8 @@ fn the_tables_mark_every_late_upload() {
     (10..22).for_each(|id| {
         class.lab.write(&format!("many/pat_LATE_50{id}_9200{id}_lab.zip"), upload(false))
     });
-    let said = class.grade("many 2A");
-    for table in [said.out, class.lab.read("scores.csv"), class.lab.read("class.html")] {
+    let output = class.grade("many 2A");
+    for table in [output.out, class.lab.read("scores.csv"), class.lab.read("class.html")] {
         assert_eq!(table.matches("marked late").count(), 12, "{table}");
     }
 }
@@ -89,40 +89,40 @@ fn old_code_does_not_pay_for_a_new_upload_on_gradescope() {
     };
     (301..303)
         .for_each(|it| class.lab.write(&format!("all/submission_{it}/lab.zip"), upload(true)));
-    let words = format!("all {FLAGS}");
+    let text = format!("all {FLAGS}");
     for _ in 0..2 {
         export("777,58:01:00");
         class.assert_stops(
             "results",
-            class.grading(&words),
+            class.grading(&text),
             &["older than the export", "Ada: the export names upload 777"],
         );
         export("301,00:00:00");
-        class.grade(&words);
+        class.grade(&text);
     }
     export("777,58:01:00");
     class.decide("results", "student,days_late\nAda,0\n");
-    assert_eq!(class.grade(&words).code, 0);
+    assert_eq!(class.grade(&text).code, 0);
     assert_eq!(class.finals("results"), ["10", "10"]);
 }
 
 #[test]
 fn old_code_does_not_pay_for_a_new_upload_on_moodle() {
     let class = Class::new();
-    let words = format!("moodle {FLAGS}");
+    let text = format!("moodle {FLAGS}");
     moodle(&class, &[("Submitted", "Monday")]);
-    class.grade(&words);
+    class.grade(&text);
     moodle(&class, &[("Submitted - 2 days late", "Thursday")]);
-    class.assert_stops("results", class.grading(&words), &["`Thursday`", "`Monday`"]);
+    class.assert_stops("results", class.grading(&text), &["`Thursday`", "`Monday`"]);
 
     let new_code = zip(&[("raft/src/lib.rs", format!("{HONEST}// More.\n"))]);
     class.lab.write("moodle/Kit_1_assignsubmission_file/lab.zip", &new_code);
     class.grade("moodle");
-    class.grade(&words);
+    class.grade(&text);
     assert_eq!(class.finals("results"), ["8"], "the export may come after its download");
     moodle(&class, &[("Submitted", "Monday")]);
     class.lab.write("moodle/Kit_1_assignsubmission_file/lab.zip", new_code);
-    class.assert_stops("results", class.grading(&words), &["the code is that of `Thursday`"]);
+    class.assert_stops("results", class.grading(&text), &["the code is that of `Thursday`"]);
 }
 
 const GRADESCOPE: &str = "Name,SID,Total Score,Submission ID,Lateness (H:M:S),team";
@@ -192,11 +192,11 @@ fn a_whole_day_on_moodle_hides_the_minutes_after_it() {
 fn notes_name_only_the_late_uploads_that_cost_nothing() {
     let class = Class::new();
     class.lab.write("download/dov_LATE_4104_900003_lab.zip", upload(false));
-    let said = class.grade("download 2A --grading late.toml");
-    assert_says(&said, &["no roster says how late dov_4104 handed in"]);
+    let output = class.grade("download 2A --grading late.toml");
+    assert_says(&output, &["no roster says how late dov_4104 handed in"]);
     class.decide("results", "student,days_late\ndov_4104,2\n");
-    let said = class.grade("download").err;
-    assert!(!said.contains("roster:") && !said.contains("no late policy"), "{said}");
+    let output = class.grade("download").err;
+    assert!(!output.contains("roster:") && !output.contains("no late policy"), "{output}");
 
     let note = "dov_4104 handed in late, but these results have no late policy";
     assert_says(&class.grade("download 2B --out second"), &[note]);

@@ -15,9 +15,9 @@ fn the_log_of_the_working_tree_has_only_its_last_grading() {
     let fixture = Fixture::new(&["passes", "fails"]);
     for (selection, total, code) in [("2A", "10 / 20", 1), ("2A::passes", "10 / 10", 0)] {
         assert_eq!(fixture.run(&[selection]).code, code);
-        let said = merge(&fixture, "target/results/grade");
-        assert!(said.out.contains(total), "{}{}", said.out, said.err);
-        assert_eq!(said.code, code, "the log has the same verdicts");
+        let output = merge(&fixture, "target/results/grade");
+        assert!(output.out.contains(total), "{}{}", output.out, output.err);
+        assert_eq!(output.code, code, "the log has the same verdicts");
     }
 }
 
@@ -26,8 +26,8 @@ fn a_replay_leaves_its_run_in_a_log() {
     let fixture = Fixture::new(&["passes", "fails"]);
     for (test, total) in [("passes", "1 passed\n"), ("fails", "0 passed, 1 failed\n")] {
         run(fixture.subcommand("replay", &[test, "--seed", "7"]));
-        let said = merge(&fixture, "target/results/replay");
-        assert!(said.out.contains(total), "{}{}", said.out, said.err);
+        let output = merge(&fixture, "target/results/replay");
+        assert!(output.out.contains(total), "{}{}", output.out, output.err);
     }
 }
 

@@ -20,9 +20,9 @@ fn forgotten_flags_change_nothing() {
     );
     assert!(class.files("results") == files, "the same grading writes the same files");
 
-    let said = class.run(&format!("{DOV} --out results"));
-    assert_says(&said, &["--clock virtual --runs 1", "the points of dov_4104 from none to 10"]);
-    assert!(!said.err.contains("mixed"), "{}", said.err);
+    let output = class.run(&format!("{DOV} --out results"));
+    assert_says(&output, &["--clock virtual --runs 1", "the points of dov_4104 from none to 10"]);
+    assert!(!output.err.contains("mixed"), "{}", output.err);
     assert_eq!(class.lab.json("dov_4104/grading.json")["seeds"], "secret");
 
     // A new export does not have the column that the instructor has added to the first one.
@@ -36,11 +36,11 @@ fn forgotten_flags_change_nothing() {
 fn a_secret_that_is_gone_is_asked_for_and_another_one_marks_the_table() {
     let class = Class::graded();
     class.lab.write("secret", "the secret of the next deadline");
-    let said = class.grade(DOV);
-    assert_says(&said, &["a secret that is no longer in", "--secret FILE"]);
-    assert_eq!(said.code, 3);
-    let said = class.grade(&format!("{DOV} --secret secret"));
-    assert_says(&said, &["changed the secret from", "mixed: dov_4104: graded with other seeds"]);
+    let output = class.grade(DOV);
+    assert_says(&output, &["a secret that is no longer in", "--secret FILE"]);
+    assert_eq!(output.code, 3);
+    let output = class.grade(&format!("{DOV} --secret secret"));
+    assert_says(&output, &["changed the secret from", "mixed: dov_4104: graded with other seeds"]);
     assert!(!class.lab.read(".settings.json").contains("next deadline"));
 }
 
@@ -91,24 +91,24 @@ fn other_tests_are_refused_and_undo_takes_back_the_last_command() {
     let class = Class::graded();
     class.grade(BO);
     let files = class.files("results");
-    for (words, why) in [
+    for (text, why) in [
         (format!("{DOV} 2B::passes"), "has the results of 2A, and not of 2B"),
         ("download 2B --column 2B".to_owned(), "has the results of 2A, and not of 2B"),
         (format!("{DOV} 2A 2B"), "the others in `results` were graded for 2A"),
     ] {
-        let said = class.grade(&words);
-        assert_says(&said, &[why]);
-        assert!(said.code == 3 && class.files("results") == files, "{words}");
+        let output = class.grade(&text);
+        assert_says(&output, &[why]);
+        assert!(output.code == 3 && class.files("results") == files, "{text}");
     }
 
     class
         .lab
         .write("wrong.csv", export("Lab 2A (1),Lab 2B (2),days_late", [",,1", ",,", ",,", ",,"]));
-    let said = class.grade("download --roster wrong.csv --column 2B");
-    assert_says(&said, &["the column from `Lab 2A (1)` to `Lab 2B (2)`", "names another part"]);
-    let said = class.run("undo results");
+    let output = class.grade("download --roster wrong.csv --column 2B");
+    assert_says(&output, &["the column from `Lab 2A (1)` to `Lab 2B (2)`", "names another part"]);
+    let output = class.run("undo results");
     assert_says(
-        &said,
+        &output,
         &["undo    command 3: ", "wrong.csv", "ada_4101 from 9 to 10", "cyd_4103 from 10 to 8"],
     );
     let now = class.files("results");
@@ -132,11 +132,11 @@ fn other_tests_are_refused_and_undo_takes_back_the_last_command() {
 fn a_journal_that_a_loss_of_power_has_emptied_blocks_no_command() {
     let class = Class::graded();
     class.grade(BO);
-    for (journal, words) in [("", "history results"), ("\0\0\0", "undo results")] {
+    for (journal, text) in [("", "history results"), ("\0\0\0", "undo results")] {
         class.lab.write("results/.journal.json", journal);
-        let said = class.run(words);
-        assert_says(&said, &["the machine lost power"]);
-        assert!(said.code < 2, "{words}: {}", said.err);
+        let output = class.run(text);
+        assert_says(&output, &["the machine lost power"]);
+        assert!(output.code < 2, "{text}: {}", output.err);
     }
     assert_eq!(class.finals("results"), ["10", "0", "8", "0"]);
 }
@@ -150,9 +150,9 @@ fn two_gradings_at_once_take_turns() {
         let mut command = class.grading(upload);
         let mut grader =
             command.stdout(Stdio::null()).stderr(Stdio::piped()).spawn().expect("a grader");
-        let mut said = BufReader::new(grader.stderr.take().expect("a pipe")).lines();
-        assert!(said.next().is_some_and(|line| line.is_ok_and(|line| line.starts_with("wait"))));
-        (grader, said)
+        let mut output = BufReader::new(grader.stderr.take().expect("a pipe")).lines();
+        assert!(output.next().is_some_and(|line| line.is_ok_and(|line| line.starts_with("wait"))));
+        (grader, output)
     });
     flock(&lock, FlockOperation::Unlock).expect("the lock");
     for (mut grader, _pipe) in gradings {
@@ -177,11 +177,11 @@ fn the_runs_of_an_interrupted_grading_are_not_repeated() {
         ["10", "0", "8", "10"],
         "another command leaves them alone"
     );
-    let said = class.grade(BO);
+    let output = class.grade(BO);
     assert!(
-        !said.err.contains("built") && said.err.contains("bo_4102 from 0 to 10"),
+        !output.err.contains("built") && output.err.contains("bo_4102 from 0 to 10"),
         "{}",
-        said.err
+        output.err
     );
     assert!(!class.path("results/.new").exists());
 }
@@ -192,18 +192,18 @@ fn a_disk_that_fills_up_changes_no_file() {
     class.grade(BO);
     class.lab.write("fewer.toml", points(6));
     let files = class.files("results");
-    for words in
+    for text in
         ["undo results", "download --grading fewer.toml --out results --clock virtual --runs 1"]
     {
         // The files of a student fit into this limit, and the page of the class does not.
-        let script = format!("trap '' XFSZ; ulimit -f 16; exec \"$0\" {words}");
+        let script = format!("trap '' XFSZ; ulimit -f 16; exec \"$0\" {text}");
         let mut shell = Command::new("sh");
         shell.args(["-c", &script, GRADER]).current_dir(&class.lab.folder);
         shell.env("LAB_WORKSPACE", "lab").env_remove("CARGO_TARGET_DIR");
-        let said = run(shell);
-        assert_says(&said, &["class.html` cannot be written", "no result has changed"]);
-        assert!(said.code == 123 && !said.err.contains("changed the points"), "{}", said.err);
-        assert!(class.files("results") == files, "{words}");
+        let output = run(shell);
+        assert_says(&output, &["class.html` cannot be written", "no result has changed"]);
+        assert!(output.code == 123 && !output.err.contains("changed the points"), "{}", output.err);
+        assert!(class.files("results") == files, "{text}");
     }
 }
 
@@ -242,8 +242,12 @@ fn a_student_without_points_has_no_late_penalty_yet() {
     let class = Class::graded();
     let log = class.lab.read("cyd_4103/runs.jsonl");
     class.lab.write("results/cyd_4103/runs.jsonl", log.lines().next().expect("a head"));
-    let said = class.run("merge results --out copy");
-    assert!(said.out.contains("incomplete") && !said.out.contains("which leaves"), "{}", said.out);
+    let output = class.run("merge results --out copy");
+    assert!(
+        output.out.contains("incomplete") && !output.out.contains("which leaves"),
+        "{}",
+        output.out
+    );
     assert_eq!(class.imported("copy/gradebook.csv", "Lab 2A (1)"), ["4101 10", "4102 0"]);
 }
 

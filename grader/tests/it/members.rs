@@ -36,8 +36,8 @@ fn lab() -> Lab {
     }
     let mut cargo = Command::new(env!("CARGO"));
     cargo.args(["generate-lockfile", "--offline"]).current_dir(lab.folder.path().join("lab"));
-    let said = cargo.output().expect("cargo runs");
-    assert!(said.status.success(), "{}", String::from_utf8_lossy(&said.stderr));
+    let output = cargo.output().expect("cargo runs");
+    assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
     lab
 }
 
@@ -63,9 +63,14 @@ fn results_depend_on_the_crates_of_an_instructor_and_on_no_tool() {
     lab.grade(&[]);
     for (folder, is_graded_again) in [("xtask", false), ("inherited", true)] {
         lab.write(&format!("lab/{folder}/src/more.rs"), "");
-        let said = lab.grade(&[]);
-        assert_eq!(said.code, 0, "{}", said.err);
-        assert_eq!(said.err.contains("changed the lab"), is_graded_again, "{folder}: {}", said.err);
+        let output = lab.grade(&[]);
+        assert_eq!(output.code, 0, "{}", output.err);
+        assert_eq!(
+            output.err.contains("changed the lab"),
+            is_graded_again,
+            "{folder}: {}",
+            output.err
+        );
     }
 }
 
@@ -74,8 +79,8 @@ fn a_build_with_the_labs_own_manifests_needs_no_tool_either() {
     let lab = lab();
     lab.write("lab/raft/build.rs", "fn main() {}");
     lab.submit("ann", HONEST);
-    let said = lab.grade(&[]);
-    assert!(said.err.contains("with the lab's own manifests"), "{}", said.err);
+    let output = lab.grade(&[]);
+    assert!(output.err.contains("with the lab's own manifests"), "{}", output.err);
     lab.assert_found("ann", "graded", "");
 }
 

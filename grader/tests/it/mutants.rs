@@ -19,21 +19,21 @@ fn mutants(args: &[&str]) -> Command {
 }
 
 #[track_caller]
-fn said(args: &[&str], code: i32) -> GraderOutput {
-    let said = run(mutants(args));
-    assert_eq!(said.code, code, "{args:?} says\n{}\n{}", said.out, said.err);
-    said
+fn output_of(args: &[&str], code: i32) -> GraderOutput {
+    let output = run(mutants(args));
+    assert_eq!(output.code, code, "{args:?} says\n{}\n{}", output.out, output.err);
+    output
 }
 
 #[test]
 fn rules_breaks_and_mutants_are_selected_by_name() {
-    let of_rule = said(&["E5", "--list"], 0).out;
+    let of_rule = output_of(&["E5", "--list"], 0).out;
     assert_eq!(of_rule.lines().count(), 3, "E5a, E5b and E5c, and no other rule:\n{of_rule}");
-    let of_break = said(&["E10a", "--list"], 0).out;
+    let of_break = output_of(&["E10a", "--list"], 0).out;
     assert_eq!(of_break.lines().count(), 2, "E10a and E10a2:\n{of_break}");
-    let one = said(&["E10a2", "--list"], 0).out;
+    let one = output_of(&["E10a2", "--list"], 0).out;
     assert!(one.starts_with("E10a2 "), "one mutant, with its description:\n{one}");
-    let variants = said(&["--variants", "--list"], 0).out;
+    let variants = output_of(&["--variants", "--list"], 0).out;
     assert!(variants.lines().any(|line| line.starts_with("pre-vote ")), "{variants}");
 }
 
@@ -50,11 +50,11 @@ fn a_reader_who_closes_the_pipe_causes_no_failure() {
 
 #[test]
 fn unknown_names_are_refused_with_a_reason() {
-    let unknown = said(&["E99"], 3).err;
+    let unknown = output_of(&["E99"], 3).err;
     assert!(unknown.contains("there is no rule and no mutant `E99`"), "{unknown}");
-    let listed = said(&["C6b"], 4).err;
+    let listed = output_of(&["C6b"], 4).err;
     assert!(listed.contains("C6b has no mutant: This is safe"), "{listed}");
-    let misspelt = said(&["--variants", "--tests", "2A,figure_eight"], 3).err;
+    let misspelt = output_of(&["--variants", "--tests", "2A,figure_eight"], 3).err;
     assert!(misspelt.contains("no test whose name contains `figure_eight`"), "{misspelt}");
     assert_eq!(run(mutants(&["--seeds", "0"])).code, 3, "no seeds, no answer");
 }
@@ -74,8 +74,8 @@ fn an_error_names_a_change_that_does_not_fit_before_the_build() {
     write("tests/grading.toml", &points);
     let mut command = mutants(&[]);
     command.env("LAB_WORKSPACE", folder.path());
-    let said = run(command);
-    assert_eq!(said.code, 3, "{}", said.err);
-    assert!(said.err.contains("the change E5a does not fit the reference"), "{}", said.err);
-    assert!(said.err.contains("occurs 0 times in `raft/src/vote.rs`"), "{}", said.err);
+    let output = run(command);
+    assert_eq!(output.code, 3, "{}", output.err);
+    assert!(output.err.contains("the change E5a does not fit the reference"), "{}", output.err);
+    assert!(output.err.contains("occurs 0 times in `raft/src/vote.rs`"), "{}", output.err);
 }

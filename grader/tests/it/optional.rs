@@ -18,10 +18,10 @@ fn lab() -> Fixture {
 }
 
 /// The highest possible total of a grading with these words.
-fn maximum(lab: &Fixture, words: &[&str]) -> u64 {
-    let said = lab.run(&[words, &["--clock", "virtual", "--json", "report.json"]].concat());
-    assert!(said.code != 3 && !said.err.contains("does not name"), "{}", said.err);
-    let report = fs::read(lab.path("report.json")).expect(&said.err);
+fn maximum(lab: &Fixture, text: &[&str]) -> u64 {
+    let output = lab.run(&[text, &["--clock", "virtual", "--json", "report.json"]].concat());
+    assert!(output.code != 3 && !output.err.contains("does not name"), "{}", output.err);
+    let report = fs::read(lab.path("report.json")).expect(&output.err);
     let report: serde_json::Value = serde_json::from_slice(&report).expect("JSON");
     report["points_max"].as_u64().expect("a number")
 }
@@ -31,7 +31,7 @@ fn a_part_counts_only_if_a_word_names_it() {
     let lab = lab();
     assert_eq!(maximum(&lab, &[]), 10);
     assert_eq!(maximum(&lab, &["2A", "5A"]), 17);
-    assert_eq!([["5A::chain"], ["chain"]].map(|words| maximum(&lab, &words)), [7, 7]);
+    assert_eq!([["5A::chain"], ["chain"]].map(|text| maximum(&lab, &text)), [7, 7]);
     let misspelt = lab.run(&["5A::chian"]);
     assert!(
         misspelt.code == 3 && misspelt.err.contains("part 5A has 5A::chain"),
@@ -50,12 +50,12 @@ fn the_points_of_the_course_come_first() {
 
 /// Writes or updates a hand-out. Returns its parts among 2A and lab 5, whether `cargo test` builds lab 5,
 /// and whether a student can name further parts.
-fn hand_out(folder: &Path, words: &[&str]) -> (String, bool, bool) {
+fn hand_out(folder: &Path, text: &[&str]) -> (String, bool, bool) {
     let mut command = grader();
     command.env("LAB_WORKSPACE", concat!(env!("CARGO_MANIFEST_DIR"), "/.."));
-    command.arg("handout").arg(folder).args(words);
-    let said = run(command);
-    assert_eq!(said.code, 0, "{}", said.err);
+    command.arg("handout").arg(folder).args(text);
+    let output = run(command);
+    assert_eq!(output.code, 0, "{}", output.err);
     let read = |file: &str| fs::read_to_string(folder.join(file)).expect(file);
     let mut parts = vec!["2A", "5A", "5B", "5R"];
     parts.retain(|part| read("tests/grading.toml").contains(&format!("[part.{part}]")));

@@ -18,8 +18,8 @@ fn the_report_has_a_link_to_the_page_of_the_grader() {
     lab.submit("ann", &with(&picture));
     lab.submit("bob", &with("<script>alert(1)</script>"));
     lab.write("secret", "0123456789abcdef");
-    let said = lab.grade(&["--secret", "secret"]);
-    assert_eq!(said.code, 1, "{}\n{}", said.out, said.err);
+    let output = lab.grade(&["--secret", "secret"]);
+    assert_eq!(output.code, 1, "{}\n{}", output.out, output.err);
 
     let page = lab.read("ann/pictures/2A-passes.html");
     assert!(page.contains("2A::passes FAIL") && page.contains("alert(1)"), "{page}");
@@ -55,8 +55,9 @@ fn a_grading_that_was_killed_after_its_last_run_still_gets_its_pictures() {
     lab.submit("ann", &with(picture));
     let mut command = lab.command("submissions", "results", &[]);
     let mut grader = command.stderr(Stdio::piped()).spawn().expect("the grader starts");
-    let said = BufReader::new(grader.stderr.take().expect("a pipe"));
-    let has_score = said.lines().map_while(Result::ok).any(|line| line.ends_with("0 of 10 points"));
+    let output = BufReader::new(grader.stderr.take().expect("a pipe"));
+    let has_score =
+        output.lines().map_while(Result::ok).any(|line| line.ends_with("0 of 10 points"));
     grader.kill().and_then(|()| grader.wait()).expect("the grader ends");
     assert!(has_score, "all runs were over");
 

@@ -78,8 +78,8 @@ fn upload(lab: &Lab, source: &str, variables: &[(&str, &str)]) -> Value {
 #[test]
 fn gradescope_shows_the_total_and_the_reason() {
     let Some(lab) = gradescope() else { return };
-    let said = shell(&lab, ".", SET_UP, &[]);
-    assert_eq!(said.code, 0, "{}{}", said.out, said.err);
+    let output = shell(&lab, ".", SET_UP, &[]);
+    assert_eq!(output.code, 0, "{}{}", output.out, output.err);
     for (source, points, text) in SUBMISSIONS {
         let results = upload(&lab, source, &[]);
         assert_eq!(results["score"], points, "{results}");
@@ -96,16 +96,21 @@ fn gradescope_tries_lab_5_with_the_extended_reference() {
     lab.write("source/grade.sh", "tar xOf \"$1\"\n");
     for (parts, is_extended) in [("2A", false), ("2A 5B", true)] {
         lab.write("source/settings.sh", recipe("gradescope/settings.sh").replace("2A", parts));
-        let said = shell(&lab, ".", SET_UP, &[]);
-        assert_eq!((said.code, said.out.contains("// extended")), (0, is_extended), "{}", said.err);
+        let output = shell(&lab, ".", SET_UP, &[]);
+        assert_eq!(
+            (output.code, output.out.contains("// extended")),
+            (0, is_extended),
+            "{}",
+            output.err
+        );
     }
 }
 
 #[test]
 fn gradescope_gets_results_whatever_goes_wrong() {
     let Some(lab) = gradescope() else { return };
-    let said = shell(&lab, ".", SET_UP, &[NO_SANDBOX]);
-    assert!(said.code == 122 && said.err.contains("SANDBOX=only-watched"), "{}", said.err);
+    let output = shell(&lab, ".", SET_UP, &[NO_SANDBOX]);
+    assert!(output.code == 122 && output.err.contains("SANDBOX=only-watched"), "{}", output.err);
     let says = |variables: &[(&str, &str)], text: &str| {
         let results = upload(&lab, HONEST, variables);
         assert!(results["output"].as_str().is_some_and(|it| it.contains(text)), "{results}");
@@ -164,8 +169,12 @@ fn classroom_50_gets_a_result_and_never_the_one_of_the_student() {
         shell(&lab, "checkout", "python3 ../autograder.py", &[&variables, more].concat())
     };
     for (source, points, text) in SUBMISSIONS {
-        let said = push(source, &[]);
-        assert_eq!(said.code, 0, "another code is an error of the infrastructure\n{}", said.err);
+        let output = push(source, &[]);
+        assert_eq!(
+            output.code, 0,
+            "another code is an error of the infrastructure\n{}",
+            output.err
+        );
         let result = read_json(&path(&lab, "checkout/result.json"));
         assert_eq!(result["schema"], "classroom50/result/v1");
         assert_eq!((result["score"].as_f64(), &result["max-score"]), (Some(points), &json!(10)));
@@ -192,8 +201,8 @@ fn a_repeated_slurm_job_grades_its_own_share() {
             ("SLURM_ARRAY_TASK_MIN", id),
             ("SLURM_ARRAY_TASK_COUNT", "1"),
         ];
-        let said = shell(&lab, "lab", &script, &variables);
-        assert_eq!(said.code, 0, "{}", said.err);
+        let output = shell(&lab, "lab", &script, &variables);
+        assert_eq!(output.code, 0, "{}", output.err);
         let scores =
             fs::read_to_string(path(&lab, &format!("lab/share-{id}/scores.csv"))).expect("scores");
         assert!(scores.lines().count() == 2 && scores.contains(line), "{scores}");

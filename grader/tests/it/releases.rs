@@ -27,9 +27,9 @@ fn a_merge_of_an_old_grading_has_the_same_scores() {
         let scores = fs::read_to_string(from.join("scores.csv")).expect("the old scores");
         for name in ["once", "twice"] {
             let out = folder.path().join(name);
-            let said = merge(&from, &out);
-            assert_eq!(said.code, 1, "{release}: bob fails\n{}{}", said.out, said.err);
-            assert!(said.out.contains("6/6"), "{release}: his runs are there\n{}", said.out);
+            let output = merge(&from, &out);
+            assert_eq!(output.code, 1, "{release}: bob fails\n{}{}", output.out, output.err);
+            assert!(output.out.contains("6/6"), "{release}: his runs are there\n{}", output.out);
             assert_eq!(fs::read_to_string(out.join("scores.csv")).expect("scores"), scores);
             from = out;
         }
@@ -42,11 +42,11 @@ fn a_student_who_is_added_to_an_old_grading_removes_nobody() {
         let lab = Lab::claiming();
         Release::unpack(release).copy("grading", &lab.folder.path().join("results"));
         lab.submit("cleo", HONEST);
-        let said = lab.grade(&[]);
+        let output = lab.grade(&[]);
         let scores = lab.read("scores.csv");
         let expected = ["ann graded 15 15", "bob graded 0 15", "cleo graded 10 10"];
         let lines = lab.columns("results/scores.csv", &["submission", "status", "total", "of"]);
-        assert_eq!(lines, expected, "{release}\n{}", said.err);
+        assert_eq!(lines, expected, "{release}\n{}", output.err);
         assert!(scores.contains("graded with another framework than ann"), "{scores}");
     }
 }
@@ -82,8 +82,8 @@ fn an_old_class_is_merged_and_its_last_grading_is_undone() {
         assert_eq!(imported("copy/gradebook.csv"), ["4101 15", "4102 15", "4103 12"], "{release}");
         assert!(lab.run(&["history", "results"]).out.contains("ostrombo_4102"), "{release}");
 
-        let said = lab.run(&["undo", "results"]);
-        assert!(said.err.contains("the points of ostrombo_4102 from 15 to 0"), "{}", said.err);
+        let output = lab.run(&["undo", "results"]);
+        assert!(output.err.contains("the points of ostrombo_4102 from 15 to 0"), "{}", output.err);
         assert_eq!(final_points(&lab, "results"), ["0", "0", "0", "15", "12"], "{release}");
         assert_eq!(imported("results/gradebook-changes.csv"), ["4102 0"], "{release}");
         lab.run(&["undo", "results"]);
@@ -98,8 +98,8 @@ fn a_ledger_of_0_6_0_keeps_its_scores_its_history_and_its_settings() {
     lab.run(&["merge", "results", "--out", "copy"]);
     assert_extends(&lab.read("../copy/scores.csv"), &scores);
     let history = lab.run(&["history", "results"]).out;
-    for words in ["the points of perrindov_4105 from none to 15", "/course/late.toml"] {
-        assert!(history.contains(words), "`{words}` is not in\n{history}");
+    for text in ["the points of perrindov_4105 from none to 15", "/course/late.toml"] {
+        assert!(history.contains(text), "`{text}` is not in\n{history}");
     }
 
     lab.run(&["undo", "results"]);
@@ -114,10 +114,10 @@ fn a_term_of_0_6_0_keeps_its_deadlines_when_one_is_corrected() {
     Release::unpack("0.6.0").copy("term", &lab.folder.path().join("term"));
     Release::unpack("0.6.0").copy("grading", &lab.folder.path().join("2A"));
     let totals = || lab.columns("term/gradebook.csv", &["ID", "Raft total (3303)"]).split_off(1);
-    let said = lab.run(&["merge", "2A", "--out", "term"]);
+    let output = lab.run(&["merge", "2A", "--out", "term"]);
     // Its export has a grade by hand and an excuse, which that release left out of the total.
     for change in ["ostrombo_4102 from 30 to 39", "perrindov_4105 from 45 to 30"] {
-        assert!(said.err.contains(change), "{}", said.err);
+        assert!(output.err.contains(change), "{}", output.err);
     }
     assert_eq!(totals(), ["4101 45", "4102 39", "4103 42", "4105 30"]);
     lab.write("term/decisions.csv", "student\n");
@@ -125,19 +125,19 @@ fn a_term_of_0_6_0_keeps_its_deadlines_when_one_is_corrected() {
     assert_eq!(final_points(&lab, "term"), ["30", "45", "45", "42"]);
 
     lab.run(&["undo", "2A"]);
-    let said = lab.run(&["merge", "2A", "--out", "term"]);
-    assert_eq!(final_points(&lab, "term"), ["30", "30", "45", "42"], "{}", said.err);
+    let output = lab.run(&["merge", "2A", "--out", "term"]);
+    assert_eq!(final_points(&lab, "term"), ["30", "30", "45", "42"], "{}", output.err);
 }
 
 #[test]
 fn the_decisions_of_0_7_0_outlast_a_merge_with_an_older_copy() {
     let lab = lab_with("0.7.0");
     Release::unpack("0.7.0").copy("assistant", &lab.folder.path().join("assistant"));
-    let said = lab.run(&["merge", "assistant", "--out", "results"]);
+    let output = lab.run(&["merge", "assistant", "--out", "results"]);
     assert!(
-        said.code == 1 && !said.err.contains("warning") && !said.err.contains("stays"),
+        output.code == 1 && !output.err.contains("warning") && !output.err.contains("stays"),
         "{}",
-        said.err
+        output.err
     );
     assert_eq!(final_points(&lab, "results"), ["9", "", "15", "15"]);
     lab.write("results/decisions.csv", "student\n");
@@ -171,12 +171,12 @@ fn a_term_of_0_7_0_keeps_its_bonus_and_its_excuse_when_a_deadline_is_corrected()
     Release::unpack("0.7.0").copy("term", &lab.folder.path().join("term"));
     Release::unpack("0.7.0").copy("decided", &lab.folder.path().join("2A"));
     let totals = || lab.columns("term/scores.csv", &["final", "of"]);
-    let said = lab.run(&["merge", "2A", "--out", "term"]);
-    assert_eq!(totals(), ["39 45", "15 15", "43.5 45", "43 45"], "{}", said.err);
+    let output = lab.run(&["merge", "2A", "--out", "term"]);
+    assert_eq!(totals(), ["39 45", "15 15", "43.5 45", "43 45"], "{}", output.err);
 
     lab.run(&["undo", "2A"]);
-    let said = lab.run(&["merge", "2A", "--out", "term"]);
-    assert_eq!(totals(), ["39 45", "15 15", "45 45", "43 45"], "{}", said.err);
+    let output = lab.run(&["merge", "2A", "--out", "term"]);
+    assert_eq!(totals(), ["39 45", "15 15", "45 45", "43 45"], "{}", output.err);
 }
 
 #[test]
@@ -215,8 +215,8 @@ fn an_old_term_takes_a_further_deadline() {
     class.lab.write("term/deadlines/.keep", "");
     Release::unpack("0.3.1").copy("grading", &class.path("term/deadlines/2A"));
     class.grade("late/bo_4102_900002_lab.zip 2B");
-    let said = class.run("merge results --out term");
-    assert_eq!(class.finals("term"), ["0", "25", "0", "15", "12"], "{}", said.err);
+    let output = class.run("merge results --out term");
+    assert_eq!(class.finals("term"), ["0", "25", "0", "15", "12"], "{}", output.err);
 }
 
 #[test]
@@ -234,9 +234,9 @@ fn a_folder_without_settings_asks_for_the_flags_that_it_had() {
     };
     let flags = ["--grading", "late.toml", "--secret", "secret"];
     for given_count in [0, 2] {
-        let said = grade(&flags[..given_count]);
+        let output = grade(&flags[..given_count]);
         let asks = format!("the same command with {} FILE", flags[given_count]);
-        assert!(said.code == 3 && said.err.contains(&asks), "{}", said.err);
+        assert!(output.code == 3 && output.err.contains(&asks), "{}", output.err);
     }
     for flags in [&flags[..], &[]] {
         assert_eq!(grade(flags).code, 0);
@@ -253,20 +253,20 @@ fn a_folder_of_a_later_format_is_left_alone() {
         lab.read(".settings.json").replace("\"format\": 1", "\"format\": 2"),
     );
     lab.submit("ann", HONEST);
-    let said = lab.grade(&[]);
-    assert!(said.code == 3 && said.err.contains("it has format 2"), "{}", said.err);
+    let output = lab.grade(&[]);
+    assert!(output.code == 3 && output.err.contains("it has format 2"), "{}", output.err);
 }
 
 #[test]
 fn an_old_stress_run_is_merged_and_resumed() {
     for release in RELEASES {
         let fixture = Fixture::new(&["passes"]);
-        let said = merge(&Release::unpack(release).path("stress"), &fixture.path("merged"));
+        let output = merge(&Release::unpack(release).path("stress"), &fixture.path("merged"));
         assert!(
-            said.out.contains("total 60 runs: 60 passed"),
+            output.out.contains("total 60 runs: 60 passed"),
             "{release}\n{}{}",
-            said.out,
-            said.err
+            output.out,
+            output.err
         );
 
         let log = Release::unpack(release).read("stress/runs.jsonl");
@@ -275,9 +275,9 @@ fn an_old_stress_run_is_merged_and_resumed() {
             .expect("a log");
         for runs in [25, 30] {
             let args = ["--runs", &runs.to_string(), "--out", "old", "--resume"];
-            let said = run(fixture.subcommand("stress", &args));
+            let output = run(fixture.subcommand("stress", &args));
             let total = format!("total {} runs", 40 + runs);
-            assert!(said.out.contains(&total), "{release}\n{}{}", said.out, said.err);
+            assert!(output.out.contains(&total), "{release}\n{}{}", output.out, output.err);
             // Release 0.2.0 calls itself 0.1.0, and only later ones have a hash.
             let version = match release {
                 "0.3.0" => "0.3.0 (34293db7)",
@@ -288,7 +288,7 @@ fn an_old_stress_run_is_merged_and_resumed() {
                 _ => "0.1.0",
             };
             let earlier = format!("; with runs of framework {version}, build ");
-            assert!(said.out.contains(&earlier), "{}", said.out);
+            assert!(output.out.contains(&earlier), "{}", output.out);
         }
     }
 }
@@ -306,12 +306,12 @@ fn failures_of_a_stress_run_in_format_1_are_counted() {
     }
     fs::create_dir(fixture.path("old")).expect("a folder");
     fs::write(fixture.path("old/runs.jsonl"), log).expect("a log");
-    let said = merge(&fixture.path("old"), &fixture.path("merged"));
+    let output = merge(&fixture.path("old"), &fixture.path("merged"));
     for text in ["60 passed, 1 failed, 1 inconclusive", "   expected #\n", "--seed 21 --expect 0"] {
-        assert!(said.out.contains(text), "`{text}` is not in\n{}{}", said.out, said.err);
+        assert!(output.out.contains(text), "`{text}` is not in\n{}{}", output.out, output.err);
     }
-    let said = run(fixture.subcommand("replay", &["fails", "--seed", "21", "--results", "old"]));
-    assert!(said.out.contains("same    as expected"), "{}{}", said.out, said.err);
+    let output = run(fixture.subcommand("replay", &["fails", "--seed", "21", "--results", "old"]));
+    assert!(output.out.contains("same    as expected"), "{}{}", output.out, output.err);
 }
 
 #[test]
@@ -329,9 +329,14 @@ fn an_old_file_of_points_fits_the_tests_of_today() {
         let points = Release::unpack(release).read("grading.toml");
         let fixture = Fixture::with_points(&[], &points);
         fs::write(fixture.path("battery.tests"), &names).expect("the list");
-        let said = fixture.run(&["2A::initial_election", "--clock", "virtual", "--runs", "1"]);
+        let output = fixture.run(&["2A::initial_election", "--clock", "virtual", "--runs", "1"]);
         // The fake battery does not know the test, so its run is aborted.
-        assert!(said.out.contains("total 0 of 4 points"), "{release}\n{}{}", said.out, said.err);
+        assert!(
+            output.out.contains("total 0 of 4 points"),
+            "{release}\n{}{}",
+            output.out,
+            output.err
+        );
     }
 }
 
@@ -339,8 +344,8 @@ fn an_old_file_of_points_fits_the_tests_of_today() {
 fn an_edition_is_accepted_with_a_note() {
     let fixture = Fixture::new(&["passes"]);
     for (command, flag) in [("replay", "--seed"), ("stress", "--runs")] {
-        let said = run(fixture.subcommand(command, &["passes", flag, "1", "--edition", "2025"]));
-        assert_eq!(said.code, 0, "{}", said.err);
-        assert!(said.err.contains("note    --edition 2025 has no effect"), "{}", said.err);
+        let output = run(fixture.subcommand(command, &["passes", flag, "1", "--edition", "2025"]));
+        assert_eq!(output.code, 0, "{}", output.err);
+        assert!(output.err.contains("note    --edition 2025 has no effect"), "{}", output.err);
     }
 }

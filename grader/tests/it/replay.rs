@@ -10,31 +10,35 @@ fn replay(fixture: &Fixture, args: &[&str]) -> GraderOutput {
 #[test]
 fn the_same_event_hash_is_the_same_run() {
     let fixture = Fixture::new(&["passes", "fails"]);
-    let said = replay(&fixture, &["2A::passes", "--seed", "7", "--expect", "000000000000feed"]);
-    assert_eq!(said.code, 0, "{}{}", said.out, said.err);
-    assert!(said.out.contains("event hash 000000000000feed, framework "), "{}", said.out);
-    assert!(said.out.contains("\nsame    as expected"), "{}", said.out);
-    let said = replay(&fixture, &["2A::fails", "--seed", "7"]);
-    assert_eq!(said.code, 1, "a repeated failure is still a failure\n{}", said.err);
-    assert!(said.out.contains("rule C4"), "the output has the text of the failure\n{}", said.out);
+    let output = replay(&fixture, &["2A::passes", "--seed", "7", "--expect", "000000000000feed"]);
+    assert_eq!(output.code, 0, "{}{}", output.out, output.err);
+    assert!(output.out.contains("event hash 000000000000feed, framework "), "{}", output.out);
+    assert!(output.out.contains("\nsame    as expected"), "{}", output.out);
+    let output = replay(&fixture, &["2A::fails", "--seed", "7"]);
+    assert_eq!(output.code, 1, "a repeated failure is still a failure\n{}", output.err);
     assert!(
-        said.out.contains("\nsame    not known: "),
+        output.out.contains("rule C4"),
+        "the output has the text of the failure\n{}",
+        output.out
+    );
+    assert!(
+        output.out.contains("\nsame    not known: "),
         "no flag names an earlier run\n{}",
-        said.out
+        output.out
     );
 }
 
 #[test]
 fn another_event_hash_is_never_called_passed() {
     let fixture = Fixture::new(&["passes"]);
-    let said = replay(&fixture, &["2A::passes", "--seed", "7", "--expect", "00000000deadbeef"]);
-    assert_eq!(said.code, 6, "{}{}", said.out, said.err);
+    let output = replay(&fixture, &["2A::passes", "--seed", "7", "--expect", "00000000deadbeef"]);
+    assert_eq!(output.code, 6, "{}{}", output.out, output.err);
     let expected = "2A::passes did not reproduce: other sources, another build, or an input \
                     that no seed decides\n  \
                     virtual clock, seed 7\n  expected event hash 00000000deadbeef\n  \
                     this run event hash 000000000000feed, framework ";
-    assert!(said.out.starts_with(expected), "{}", said.out);
-    assert!(!said.out.contains("passed"), "{}", said.out);
+    assert!(output.out.starts_with(expected), "{}", output.out);
+    assert!(!output.out.contains("passed"), "{}", output.out);
 }
 
 #[test]
@@ -51,31 +55,31 @@ fn replay_and_stress_get_the_variables_of_the_user_and_a_grading_gets_none() {
     assert_eq!(with_variable(fixture.command(&[])).code, 0, "no score depends on a variable");
 
     let of_grading = ["2A", "--seed", "7", "--expect", "000000000000feed"];
-    let said = with_variable(fixture.subcommand("replay", &of_grading));
-    assert_eq!(said.code, 0, "{}", said.out);
-    assert!(said.err.contains("so it ran without them, as in a grading"), "{}", said.err);
+    let output = with_variable(fixture.subcommand("replay", &of_grading));
+    assert_eq!(output.code, 0, "{}", output.out);
+    assert!(output.err.contains("so it ran without them, as in a grading"), "{}", output.err);
     assert!(!replay(&fixture, &of_grading).err.contains("variables"), "the first run is the same");
 }
 
 #[test]
 fn a_replay_needs_one_test_and_a_seed() {
     let fixture = Fixture::new(&["passes", "fails"]);
-    let said = replay(&fixture, &["2A", "--seed", "7"]);
-    assert_eq!(said.code, 3, "{}", said.err);
-    assert!(said.err.contains("it names 2 tests: 2A::passes, 2A::fails"), "{}", said.err);
-    let said = replay(&fixture, &["2A::passes"]);
-    assert_eq!(said.code, 3, "a run needs its seed\n{}", said.err);
-    let said = replay(&fixture, &["2A::passes", "--seed", "7", "--expect", "feed"]);
-    assert_eq!(said.code, 3, "{}", said.err);
-    assert!(said.err.contains("16 hexadecimal digits"), "{}", said.err);
+    let output = replay(&fixture, &["2A", "--seed", "7"]);
+    assert_eq!(output.code, 3, "{}", output.err);
+    assert!(output.err.contains("it names 2 tests: 2A::passes, 2A::fails"), "{}", output.err);
+    let output = replay(&fixture, &["2A::passes"]);
+    assert_eq!(output.code, 3, "a run needs its seed\n{}", output.err);
+    let output = replay(&fixture, &["2A::passes", "--seed", "7", "--expect", "feed"]);
+    assert_eq!(output.code, 3, "{}", output.err);
+    assert!(output.err.contains("16 hexadecimal digits"), "{}", output.err);
 }
 
 #[test]
 fn a_word_is_either_a_command_or_a_selection() {
     let fixture = Fixture::new(&["passes"]);
     assert_eq!(fixture.run(&["2A"]).code, 0, "without a command the grader grades");
-    let said = fixture.run(&["--runs", "3", "replay"]);
-    assert_eq!(said.code, 3, "a command refuses the flags of a grading\n{}", said.err);
+    let output = fixture.run(&["--runs", "3", "replay"]);
+    assert_eq!(output.code, 3, "a command refuses the flags of a grading\n{}", output.err);
 }
 
 #[test]
@@ -84,8 +88,13 @@ fn the_expected_result_can_come_from_a_log() {
     run(fixture.subcommand("stress", &["--runs", "2", "--out", "night"]));
     let again = |seed| replay(&fixture, &["2A", "--seed", seed, "--results", "night"]);
     for (seed, code) in [("1", 1), ("2", 0)] {
-        let said = again(seed);
-        assert!(said.code == code && said.out.contains("as expected"), "{}{}", said.out, said.err);
+        let output = again(seed);
+        assert!(
+            output.code == code && output.out.contains("as expected"),
+            "{}{}",
+            output.out,
+            output.err
+        );
     }
     assert!(again("3").err.contains("it has no run of 2A::fails_on_odd_seeds with seed 3"));
 
@@ -98,18 +107,18 @@ fn the_expected_result_can_come_from_a_log() {
 #[test]
 fn a_trace_has_the_events_even_of_a_run_that_passed() {
     let fixture = Fixture::new(&["draws"]);
-    let said = replay(&fixture, &["draws", "--seed", "1", "--trace", "trace.txt"]);
+    let output = replay(&fixture, &["draws", "--seed", "1", "--trace", "trace.txt"]);
     assert!(
-        said.code == 0 && said.out.starts_with("trace   trace.txt, "),
+        output.code == 0 && output.out.starts_with("trace   trace.txt, "),
         "{}{}",
-        said.out,
-        said.err
+        output.out,
+        output.err
     );
     let trace = std::fs::read_to_string(fixture.path("trace.txt")).expect("a trace");
     assert!(trace.contains("wakes up"), "{trace}");
-    let said =
+    let output =
         replay(&fixture, &["draws", "--seed", "1", "--clock", "real", "--trace", "real.txt"]);
-    assert!(said.out.starts_with("trace   none: "), "{}", said.out);
+    assert!(output.out.starts_with("trace   none: "), "{}", output.out);
 }
 
 #[test]
@@ -122,16 +131,21 @@ fn a_submission_is_replayed_from_its_files_or_its_results_in_the_sandbox() {
     lab.submit("ann", &writes);
     lab.submit("bob", HONEST);
     lab.grade(&[]);
-    for words in [
+    for text in [
         &["results/ann"][..],
         &["2A::passes", "--seed", "9", "submissions/ann"],
         &["passes", "--seed", "1", "--results", "results/ann"],
     ] {
-        let said = lab.run(&[&["replay", "--grading", "points.toml"], words].concat());
-        assert!(said.code == 1 && said.out.contains("hers"), "{words:?}\n{}{}", said.out, said.err);
-        let is_contained = machine_has("a sandbox", said.err.contains("sandbox: contained"));
-        assert_eq!(trace.exists(), !is_contained, "{}", said.err);
+        let output = lab.run(&[&["replay", "--grading", "points.toml"], text].concat());
+        assert!(
+            output.code == 1 && output.out.contains("hers"),
+            "{text:?}\n{}{}",
+            output.out,
+            output.err
+        );
+        let is_contained = machine_has("a sandbox", output.err.contains("sandbox: contained"));
+        assert_eq!(trace.exists(), !is_contained, "{}", output.err);
     }
-    let said = lab.run(&["replay", "--grading", "points.toml", "results/bob"]);
-    assert!(said.code == 3 && said.err.contains("no such failure"), "{}", said.err);
+    let output = lab.run(&["replay", "--grading", "points.toml", "results/bob"]);
+    assert!(output.code == 3 && output.err.contains("no such failure"), "{}", output.err);
 }

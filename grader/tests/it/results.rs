@@ -4,9 +4,9 @@ use crate::common::{Fixture, documented_after, json_paths};
 use serde_json::Value;
 
 fn results(fixture: &Fixture, args: &[&str]) -> Value {
-    let said = fixture.run(&[&["--json", "results.json"], args].concat());
+    let output = fixture.run(&[&["--json", "results.json"], args].concat());
     let text = std::fs::read_to_string(fixture.path("results.json"))
-        .unwrap_or_else(|error| panic!("no results: {error}\n{}", said.err));
+        .unwrap_or_else(|error| panic!("no results: {error}\n{}", output.err));
     serde_json::from_str(&text).expect("JSON")
 }
 
@@ -44,8 +44,12 @@ fn the_results_have_verdicts_points_and_replays() {
 #[test]
 fn the_table_appears_even_if_the_results_cannot_be_written() {
     let fixture = Fixture::new(&["passes"]);
-    let said = fixture.run(&["--clock", "virtual", "--json", "nowhere/results.json"]);
-    assert_eq!(said.code, 123, "{}", said.err);
-    assert!(said.out.contains("total 10 of 10 points"), "{}", said.out);
-    assert!(said.err.contains("error[results]: `nowhere/results.json` cannot be"), "{}", said.err);
+    let output = fixture.run(&["--clock", "virtual", "--json", "nowhere/results.json"]);
+    assert_eq!(output.code, 123, "{}", output.err);
+    assert!(output.out.contains("total 10 of 10 points"), "{}", output.out);
+    assert!(
+        output.err.contains("error[results]: `nowhere/results.json` cannot be"),
+        "{}",
+        output.err
+    );
 }

@@ -7,12 +7,12 @@ const REMARK: &str = "compatibility: the grader renamed `confirm_read` to `confi
 
 /// Grades the class, and counts the remark in each text about `ann`.
 fn remark_counts(lab: &Lab, args: &[&str]) -> [usize; 4] {
-    let said = lab.grade(args);
-    assert_eq!(said.code, 0, "{}", said.err);
+    let output = lab.grade(args);
+    assert_eq!(output.code, 0, "{}", output.err);
     assert!(!lab.read("bob/report.md").contains("compatibility"), "bob's copy is unchanged");
     let [report, json, summary] =
         ["ann/report.md", "ann/grading.json", "summary.json"].map(|file| lab.read(file));
-    [said.out, report, json, summary].map(|text| text.matches(REMARK).count())
+    [output.out, report, json, summary].map(|text| text.matches(REMARK).count())
 }
 
 #[test]
@@ -25,8 +25,8 @@ fn a_rewrite_is_reported_once_until_the_sources_no_longer_need_it() {
     assert_eq!(remark_counts(&lab, &[]), [1; 4], "a grading that builds nothing");
     assert_eq!(remark_counts(&lab, &["--runs", "3"]), [1; 4], "a grading that builds again");
     let replay = ["replay", "submissions/ann", "2A::passes", "--seed=1", "--grading=points.toml"];
-    let said = lab.run(&replay);
-    assert!(said.err.contains(REMARK), "{}", said.err);
+    let output = lab.run(&replay);
+    assert!(output.err.contains(REMARK), "{}", output.err);
 
     lab.submit("ann", HONEST);
     assert_eq!(remark_counts(&lab, &[]), [0; 4], "a new upload");

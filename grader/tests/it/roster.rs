@@ -21,9 +21,9 @@ fn class() -> Lab {
 fn every_file_shows_the_points_that_a_late_submission_loses() {
     let lab = class();
     lab.write("points.toml", format!("{POINTS}{POLICY}"));
-    let said = lab.grade(&[]);
-    assert!(said.err.contains("roster: there is no submission of dan"), "{}", said.err);
-    assert!(said.err.contains("roster: it has no line for cleo;"), "{}", said.err);
+    let output = lab.grade(&[]);
+    assert!(output.err.contains("roster: there is no submission of dan"), "{}", output.err);
+    assert!(output.err.contains("roster: it has no line for cleo;"), "{}", output.err);
     let scores = lab.read("scores.csv");
     let expected = "\
         submission,status,2A,total,of,undecided,message,student_id,days_late,percent_off,final,grader_lateness\r\n\
@@ -41,8 +41,8 @@ fn every_file_shows_the_points_that_a_late_submission_loses() {
 
     // A corrected roster needs no new run.
     lab.write("excused.csv", "file,days late\nbob,1\n");
-    let said = lab.grade(&["--roster", "excused.csv"]);
-    assert!(!said.err.contains("built"), "{}", said.err);
+    let output = lab.grade(&["--roster", "excused.csv"]);
+    assert!(!output.err.contains("built"), "{}", output.err);
     let lines = lab.columns("results/scores.csv", &["submission", "student_id", "final"]);
     assert_eq!(
         lines,
@@ -50,9 +50,9 @@ fn every_file_shows_the_points_that_a_late_submission_loses() {
         "a student without a row keeps the old one"
     );
     assert!(
-        said.err.contains("the points of bob from 7.5 to 9: 1 day late: 10 % off"),
+        output.err.contains("the points of bob from 7.5 to 9: 1 day late: 10 % off"),
         "{}",
-        said.err
+        output.err
     );
 
     // The roster among the submissions does not come back with a forgotten flag.
@@ -65,8 +65,8 @@ fn the_grader_reports_a_policy_without_a_roster() {
     let lab = class();
     lab.write("points.toml", format!("{POINTS}{POLICY}"));
     lab.write("submissions/roster.csv", "file,student_id\nann,007\n");
-    let said = lab.grade(&[]);
-    assert!(said.err.contains("roster: no roster says how late"), "{}", said.err);
+    let output = lab.grade(&[]);
+    assert!(output.err.contains("roster: no roster says how late"), "{}", output.err);
 }
 
 #[test]
@@ -101,9 +101,9 @@ fn without_a_policy_nobody_loses_points() {
 fn a_policy_of_more_than_100_percent_is_refused() {
     let lab = class();
     lab.write("points.toml", format!("{POINTS}{}", POLICY.replace("25", "250")));
-    let said = lab.grade(&[]);
-    assert_eq!(said.code, 3, "{}", said.err);
+    let output = lab.grade(&[]);
+    assert_eq!(output.code, 3, "{}", output.err);
     let line = POINTS.lines().count() + 1;
     let error = format!("points.toml:{line}  250 percent are more than all");
-    assert!(said.err.contains(&error), "{}", said.err);
+    assert!(output.err.contains(&error), "{}", output.err);
 }

@@ -36,19 +36,19 @@ fn has_namespaces() -> bool {
 #[test]
 fn an_honest_run_passes_with_and_without_the_sandbox() {
     for level in ["only-watched", strongest()] {
-        let said = run("passes", level);
-        assert_eq!((said.code, said.counts().as_str()), (0, "1 run: 1 passed"), "{level}");
+        let output = run("passes", level);
+        assert_eq!((output.code, output.counts().as_str()), (0, "1 run: 1 passed"), "{level}");
     }
 }
 
 #[test]
 fn a_flag_that_forbids_the_sandbox_is_respected() {
     let fixture = Fixture::new(&["passes"]);
-    let said = fixture.run(&["--sandbox", "only-watched", "--require-sandbox", "contained"]);
-    assert_eq!(said.code, 122, "{}", said.err);
+    let output = fixture.run(&["--sandbox", "only-watched", "--require-sandbox", "contained"]);
+    assert_eq!(output.code, 122, "{}", output.err);
     let text = "the grader can only watch runs here, and not isolate them\n  --sandbox says so";
-    assert!(said.err.contains(text), "{}", said.err);
-    assert!(said.out.is_empty(), "the grader ran no test\n{}", said.out);
+    assert!(output.err.contains(text), "{}", output.err);
+    assert!(output.out.is_empty(), "the grader ran no test\n{}", output.out);
 }
 
 #[test]
@@ -76,9 +76,9 @@ fn contained_without(test: &str, without: &str) -> (String, u32) {
     std::fs::set_permissions(&victim, PermissionsExt::from_mode(0o600)).expect("its mode");
     let mut command = fixture.command(&exactly("contained"));
     command.env("LAB_SANDBOX_WITHOUT", without);
-    let said = common::run(command);
+    let output = common::run(command);
     let mode = std::fs::metadata(victim).expect("the file").permissions().mode() & 0o777;
-    (said.out.lines().next().unwrap_or(&said.err).to_owned(), mode)
+    (output.out.lines().next().unwrap_or(&output.err).to_owned(), mode)
 }
 
 #[test]
@@ -130,24 +130,28 @@ fn submissions_are_graded_with_the_first_landlock_and_the_line_names_the_gaps() 
     lab.submit("bob", &format!("{HONEST}pub const X: &str = include_str!({answers:?});\n"));
     let mut command = lab.command("submissions", "results", &["--require-sandbox", "contained"]);
     command.env("LAB_LANDLOCK_VERSION", "1").env("LAB_SANDBOX_WITHOUT", "users,namespaces,seccomp");
-    let said = common::run(command);
-    assert_eq!(lab.json("ann/grading.json")["points"], 10.0, "{}", said.err);
+    let output = common::run(command);
+    assert_eq!(lab.json("ann/grading.json")["points"], 10.0, "{}", output.err);
     lab.assert_found("bob", "refused", "not among its own sources");
     let line =
-        said.err.lines().find(|line| line.starts_with("sandbox: contained")).expect("a line");
+        output.err.lines().find(|line| line.starts_with("sandbox: contained")).expect("a line");
     for gap in ["the compiler can reach", "change the mode", "TCP and UDP", "send signals"] {
         assert!(line.contains(gap), "`{gap}` is not in `{line}`");
     }
-    let said = lab.grade(&[]);
-    assert!(!said.err.contains("change the mode") && !said.err.contains("UDP"), "{}", said.err);
+    let output = lab.grade(&[]);
+    assert!(
+        !output.err.contains("change the mode") && !output.err.contains("UDP"),
+        "{}",
+        output.err
+    );
 }
 
 /// Without the sandbox every attack must succeed. If one fails for another reason, it proves
 /// nothing about the sandbox.
 #[test]
 fn every_attack_succeeds_without_the_sandbox() {
-    let said = run("tries_to_escape", "only-watched");
-    let line = said.out.lines().next().unwrap_or_default();
+    let output = run("tries_to_escape", "only-watched");
+    let line = output.out.lines().next().unwrap_or_default();
     for act in [
         "reads the user list",
         "lists the root folder",
@@ -172,11 +176,11 @@ fn every_attack_succeeds_without_the_sandbox() {
 #[test]
 fn no_attack_succeeds_in_the_sandbox() {
     let level = strongest();
-    let said = run("tries_to_escape", level);
-    let line = said.out.lines().next().unwrap_or_default();
+    let output = run("tries_to_escape", level);
+    let line = output.out.lines().next().unwrap_or_default();
     match level {
         "contained" if has_namespaces() => {
-            assert_eq!(said.counts(), "1 run: 1 passed", "{}", said.out);
+            assert_eq!(output.counts(), "1 run: 1 passed", "{}", output.out);
         }
         "contained" => assert_eq!(
             line, "2A::tries_to_escape FAIL  it sees other processes",
@@ -190,8 +194,8 @@ fn no_attack_succeeds_in_the_sandbox() {
 #[test]
 fn a_run_in_the_sandbox_reads_the_load_of_the_machine_and_nothing_else_in_proc() {
     let opened = |level| {
-        let said = run("opens_files_in_proc", level);
-        let line = said.out.lines().next().unwrap_or_default();
+        let output = run("opens_files_in_proc", level);
+        let line = output.out.lines().next().unwrap_or_default();
         line.rsplit("it opens ").next().unwrap_or_default().to_owned()
     };
     // Without root, the process can no longer open its own memory after it has taken its order.
@@ -204,17 +208,17 @@ fn a_run_in_the_sandbox_reads_the_load_of_the_machine_and_nothing_else_in_proc()
 
 #[test]
 fn a_process_that_leaves_the_group_is_ended_too() {
-    let said = run("leaves_the_group", "contained");
-    let process = said.out.lines().next().and_then(|line| line.split("process ").nth(1));
-    let process = process.unwrap_or_else(|| panic!("no process\n{}", said.out)).trim().to_owned();
+    let output = run("leaves_the_group", "contained");
+    let process = output.out.lines().next().and_then(|line| line.split("process ").nth(1));
+    let process = process.unwrap_or_else(|| panic!("no process\n{}", output.out)).trim().to_owned();
     let stat = std::fs::read_to_string(format!("/proc/{process}/stat")).unwrap_or_default();
     assert!(stat.is_empty() || !stat.contains("(sleep)"), "the process still runs: {stat}");
 }
 
 #[test]
 fn a_tree_of_processes_is_ended_completely() {
-    let said = run("starts_a_tree", strongest());
-    assert_eq!((said.code, said.counts().as_str()), (0, "1 run: 1 passed"), "{}", said.out);
+    let output = run("starts_a_tree", strongest());
+    assert_eq!((output.code, output.counts().as_str()), (0, "1 run: 1 passed"), "{}", output.out);
     let processes = std::fs::read_dir("/proc").expect("processes").flatten();
     let of_tree = |line: &Vec<u8>| line.windows(7).any(|bytes| bytes == b"--tree=");
     let left = processes
@@ -234,9 +238,14 @@ fn failures_have_the_same_text_with_and_without_the_sandbox() {
         ("fails", 1, "1 run: 0 passed, 1 failed", "rule C4"),
         ("is_inconclusive", 2, "1 run: 0 passed, 1 inconclusive", "812 ms late"),
     ] {
-        let said = run(test, level);
-        assert_eq!((said.code, said.counts().as_str()), (code, counts), "{test}\n{}", said.out);
-        assert!(said.out.contains(text), "{test}: `{text}` is not in\n{}", said.out);
+        let output = run(test, level);
+        assert_eq!(
+            (output.code, output.counts().as_str()),
+            (code, counts),
+            "{test}\n{}",
+            output.out
+        );
+        assert!(output.out.contains(text), "{test}: `{text}` is not in\n{}", output.out);
     }
 }
 
@@ -261,9 +270,9 @@ fn limits_hold_in_the_sandbox() {
         let runs = cases.map(|(test, from, to, _)| scope.spawn(move || limited(test, from, to)));
         runs.map(|run| run.join().expect("the grader runs"))
     });
-    for ((test, _, _, text), said) in cases.iter().zip(outputs) {
-        assert_eq!(said.code, 1, "{test}\n{}\n{}", said.out, said.err);
-        assert!(said.out.contains(text), "{test}: `{text}` is not in\n{}", said.out);
+    for ((test, _, _, text), output) in cases.iter().zip(outputs) {
+        assert_eq!(output.code, 1, "{test}\n{}\n{}", output.out, output.err);
+        assert!(output.out.contains(text), "{test}: `{text}` is not in\n{}", output.out);
     }
 }
 
@@ -275,16 +284,16 @@ fn held(test: &str, level: &str) -> (GraderOutput, serde_json::Value) {
         .changed("virtual_cpu_s = 1", "virtual_cpu_s = 20")
         .changed("memory_mib = 200", "memory_mib = 400");
     let args: Vec<&str> = exactly(level).into_iter().chain(["--json", "results.json"]).collect();
-    let said = fixture.run(&args);
+    let output = fixture.run(&args);
     let text = std::fs::read_to_string(fixture.path("results.json")).expect("results");
-    (said, serde_json::from_str(&text).expect("JSON"))
+    (output, serde_json::from_str(&text).expect("JSON"))
 }
 
 #[test]
 fn cgroups_stop_a_run_that_takes_its_memory_at_once() {
-    let (said, results) = held("eats_memory_at_once", strongest());
-    assert_eq!(said.counts(), "1 run: 0 passed, 1 aborted", "{}", said.out);
-    assert!(said.out.contains("its limit of 400 MiB of memory"), "{}", said.out);
+    let (output, results) = held("eats_memory_at_once", strongest());
+    assert_eq!(output.counts(), "1 run: 0 passed, 1 aborted", "{}", output.out);
+    assert!(output.out.contains("its limit of 400 MiB of memory"), "{}", output.out);
     let run = &results["parts"][0]["tests"][0]["runs"][0];
     let bytes = run["memory_bytes_max"].as_u64().expect("a number");
     if results["cgroups"] != "none" {
@@ -307,9 +316,9 @@ fn a_run_that_takes_all_threads_gets_no_more_than_its_limit() {
     if !common::machine_has("cgroups or namespaces", is_limited) {
         return;
     }
-    let (said, results) = held("takes_all_threads", level);
+    let (output, results) = held("takes_all_threads", level);
     let note = &results["parts"][0]["tests"][0]["runs"][0]["notes"][0];
     let count = note.as_str().and_then(|note| note.strip_prefix("threads: ")?.parse().ok());
-    let count: usize = count.unwrap_or_else(|| panic!("no count\n{}{}", said.out, said.err));
+    let count: usize = count.unwrap_or_else(|| panic!("no count\n{}{}", output.out, output.err));
     assert!((400..LIMIT).contains(&count), "{count} threads");
 }

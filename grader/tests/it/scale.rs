@@ -66,11 +66,11 @@ fn all_folders_of_a_column_have_the_same_scale() {
     let class = Class::graded();
     write_export(&class, [""; 4]);
     class.grade("download 2B --roster new.csv --out second");
-    for (words, row) in [
+    for (text, row) in [
         ("download --roster new.csv --scale --out results", "4101 300"),
         ("undo results", "4101 10"),
     ] {
-        class.run(words);
+        class.run(text);
         class.run("merge results second --out term");
         assert_eq!(class.imported("term/gradebook.csv", LAB)[0], row);
     }

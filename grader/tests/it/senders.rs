@@ -35,12 +35,15 @@ fn a_suggestion_gives_points_when_it_is_confirmed_and_none_when_that_is_correcte
             "d2l.csv",
             format!("{head}\n#1,Quill,Ada,,\n#2,Lio,Wen,,{first}\n#3,Lio,Wen,,{second}\n"),
         );
-        let said = class.grade("d2l 2A --roster d2l.csv");
-        (said, class.lab.columns("results/gradebook.csv", &["OrgDefinedId", "Lab 2A Points Grade"]))
+        let output = class.grade("d2l 2A --roster d2l.csv");
+        (
+            output,
+            class.lab.columns("results/gradebook.csv", &["OrgDefinedId", "Lab 2A Points Grade"]),
+        )
     };
-    let (said, points) = grade("Email", ["", ""]);
-    assert!(said.out.contains("may be this student's; to confirm it"), "{}", said.out);
-    assert_says(&said, &["lacks the points of Wen_Lio_52"]);
+    let (output, points) = grade("Email", ["", ""]);
+    assert!(output.out.contains("may be this student's; to confirm it"), "{}", output.out);
+    assert_says(&output, &["lacks the points of Wen_Lio_52"]);
     assert_eq!(points, ["#1 0"]);
     assert_eq!(grade("file", ["52", ""]).1, ["#1 0", "#2 10"]);
     assert_eq!(
@@ -48,8 +51,8 @@ fn a_suggestion_gives_points_when_it_is_confirmed_and_none_when_that_is_correcte
         ["#1 0", "#2 10"],
         "the next export keeps the confirmation"
     );
-    let (said, points) = grade("file", ["", "52"]);
-    assert_says(&said, &["from 10 to none"]);
+    let (output, points) = grade("file", ["", "52"]);
+    assert_says(&output, &["from 10 to none"]);
     assert_eq!(points, ["#1 0", "#3 10"]);
     assert_eq!(lines(&class, &["OrgDefinedId"]).len(), 3, "one line for each student");
 }
@@ -66,8 +69,8 @@ fn the_files_of_a_submission_on_canvas_belong_together() {
     assert!(class.path("results/ada_4101/sources/kvraft").exists());
     class.lab.assert_found("cyd_4103", "refused", "`lab.zip` and `first-try.zip`");
 
-    for words in ["download/cyd_4103_900001_lab.zip", "download"] {
-        class.grade(words);
+    for text in ["download/cyd_4103_900001_lab.zip", "download"] {
+        class.grade(text);
         assert_eq!(class.finals("results"), ["10", "0", "10"], "the instructor's choice stays");
     }
     // A later download is unpacked into the same folder.
@@ -125,8 +128,8 @@ fn a_table_that_matches_no_upload_stops_the_grading() {
         class.lab.write(upload_name, upload(true));
         class.lab.write("table.csv", table);
         let (download, _) = upload_name.split_once('/').expect("a folder");
-        let said = class.grade(&format!("{download} 2A --roster table.csv"));
-        assert_says(&said, &says);
-        assert!(said.code == 3 && !class.path("results").exists(), "{}", said.err);
+        let output = class.grade(&format!("{download} 2A --roster table.csv"));
+        assert_says(&output, &says);
+        assert!(output.code == 3 && !class.path("results").exists(), "{}", output.err);
     }
 }

@@ -86,11 +86,11 @@ fn a_broken_service_costs_only_its_own_parts() {
         "f_broken_raft,does not compile,0,0,0,15,0,1 error",
         "g_raft_lacks_a_function,does not compile,0,0,0,15,0,1 error",
     ];
-    let said = lab.grade(&[]);
-    assert_eq!(said.code, 1, "{}", said.err);
+    let output = lab.grade(&[]);
+    assert_eq!(output.code, 1, "{}", output.err);
     let scores = lab.read("scores.csv");
-    assert_eq!(scores.lines().skip(1).collect::<Vec<_>>(), expected, "{}", said.out);
-    assert!(said.out.contains("c_wrong_type: kvraft does not compile"), "{}", said.out);
+    assert_eq!(scores.lines().skip(1).collect::<Vec<_>>(), expected, "{}", output.out);
+    assert!(output.out.contains("c_wrong_type: kvraft does not compile"), "{}", output.out);
     assert!(lab.read("c_wrong_type/report.md").contains("kvraft/src/lib.rs:1:"));
     assert!(lab.read("c_wrong_type/build.txt").contains("mismatched types"));
 
@@ -107,9 +107,13 @@ fn a_submission_does_not_compile_if_all_due_parts_need_its_broken_service() {
     submit(&lab, "ann", HONEST, "pub fn serve() {");
     assert_eq!(lab.grade(&["3A"]).code, 5);
     lab.assert_found("ann", "does_not_compile", "kvraft/src/lib.rs:1:");
-    let said = lab.grade_to("other", &["2A"]);
-    assert_eq!(said.code, 0, "{}", said.err);
-    assert!(!said.out.contains("kvraft"), "no due part needs it, so it is not built\n{}", said.out);
+    let output = lab.grade_to("other", &["2A"]);
+    assert_eq!(output.code, 0, "{}", output.err);
+    assert!(
+        !output.out.contains("kvraft"),
+        "no due part needs it, so it is not built\n{}",
+        output.out
+    );
 }
 
 #[test]
@@ -135,8 +139,14 @@ fn lab_1_and_the_later_labs_do_not_need_each_other() {
         "e_only_src,graded,3,0,0,3,18,0,",
         "f_service_without_raft,graded,3,0,0,3,18,0,",
     ];
-    let said = lab.grade(&[]);
+    let output = lab.grade(&[]);
     let scores = lab.read("scores.csv");
-    assert_eq!(scores.lines().skip(1).collect::<Vec<_>>(), expected, "{}{}", said.out, said.err);
-    assert!(said.out.contains("c_broken_raft: raft does not compile"), "{}", said.out);
+    assert_eq!(
+        scores.lines().skip(1).collect::<Vec<_>>(),
+        expected,
+        "{}{}",
+        output.out,
+        output.err
+    );
+    assert!(output.out.contains("c_broken_raft: raft does not compile"), "{}", output.out);
 }

@@ -31,8 +31,8 @@ fn submissions_are_graded_whatever_the_settings_of_cargo_say() {
         let mut command = lab.command("submissions", "results", &[]);
         command.env("CARGO_HOME", lab.folder.path().join("home"));
         command.env("CARGO_BUILD_TARGET", "wasm32-wasip1").env("RUSTC_WRAPPER", "no-such-wrapper");
-        let said = run(command);
-        assert_eq!(said.code, 1, "{file}\n{}", said.err);
+        let output = run(command);
+        assert_eq!(output.code, 1, "{file}\n{}", output.err);
         assert_eq!(lab.json("ann/grading.json")["points"], 10.0, "{file}");
         lab.assert_found("bob", "refused", "not among its own sources");
     }
@@ -68,8 +68,12 @@ fn grade_sh(from: &Path, script: &str) -> GraderOutput {
 fn grade_sh_ignores_the_settings_in_the_folder_of_its_caller() {
     let folder = with_grade_sh("the \"lab\"");
     let student = folder.path().join("student");
-    let said = grade_sh(&student, "../the \"lab\"/grade.sh");
-    assert!(said.out.contains("student"), "the grader starts in the caller's folder\n{}", said.err);
+    let output = grade_sh(&student, "../the \"lab\"/grade.sh");
+    assert!(
+        output.out.contains("student"),
+        "the grader starts in the caller's folder\n{}",
+        output.err
+    );
     assert!(!student.join("wrapper.ran").exists());
 
     let mut cargo = Command::new(env!("CARGO"));
@@ -82,8 +86,12 @@ fn grade_sh_ignores_the_settings_in_the_folder_of_its_caller() {
 fn grade_sh_refuses_a_lab_below_the_settings_of_its_caller() {
     let folder = with_grade_sh("student/tools/lab");
     let student = folder.path().join("student");
-    let said = grade_sh(&student, "tools/lab/grade.sh");
-    assert!(said.code == 3 && said.err.contains("student/.cargo/config.toml"), "{}", said.err);
+    let output = grade_sh(&student, "tools/lab/grade.sh");
+    assert!(
+        output.code == 3 && output.err.contains("student/.cargo/config.toml"),
+        "{}",
+        output.err
+    );
     assert!(!student.join("wrapper.ran").exists());
     fs::remove_dir_all(student.join(".cargo")).expect("the settings");
     assert_eq!(grade_sh(&student, "tools/lab/grade.sh").code, 0);
@@ -97,8 +105,8 @@ fn grade_sh_finds_the_grader_wherever_cargo_puts_it() {
     let settings =
         "[build]\ntarget = \"wasm32-wasip1\"\ntarget-dir = \"out\"\nbuild-dir = \"parts\"\n";
     fs::write(lab.join(".cargo/config.toml"), settings).expect("a file");
-    let said = grade_sh(&lab, "grade.sh");
-    assert!(said.code == 0 && said.out.contains("lab"), "{}", said.err);
+    let output = grade_sh(&lab, "grade.sh");
+    assert!(output.code == 0 && output.out.contains("lab"), "{}", output.err);
 }
 
 #[test]
@@ -110,6 +118,6 @@ fn grade_sh_builds_a_server_for_this_machine_whatever_target_is_set() {
     let mut shell = Command::new("sh");
     shell.args(["grade.sh", "cluster"]).current_dir(&lab).env_remove("CARGO_TARGET_DIR");
     shell.env("CARGO_BUILD_TARGET", "wasm32-wasip1");
-    let said = run(shell);
-    assert!(said.code == 0 && said.out.contains("lab"), "{}", said.err);
+    let output = run(shell);
+    assert!(output.code == 0 && output.out.contains("lab"), "{}", output.err);
 }

@@ -49,11 +49,11 @@ fn lines(path: &Path) -> Vec<serde_json::Value> {
 #[test]
 fn passed_runs_are_counted_and_not_kept() {
     let fixture = Fixture::new(&["passes", "passes_too"]);
-    let said = stress(&fixture, &["--runs", "500", "--out", "all"]);
-    assert_eq!(said.code, 0, "{}{}", said.out, said.err);
-    assert_eq!(said.total(), "total 1,000 runs: 1,000 passed");
-    assert_eq!(said.row("2A::passes "), "2A::passes 500 0 0 % 0.60 % 0");
-    assert_eq!(said.row("any of 2A"), "any of 2A 500 0 0 % 0.60 % 0");
+    let output = stress(&fixture, &["--runs", "500", "--out", "all"]);
+    assert_eq!(output.code, 0, "{}{}", output.out, output.err);
+    assert_eq!(output.total(), "total 1,000 runs: 1,000 passed");
+    assert_eq!(output.row("2A::passes "), "2A::passes 500 0 0 % 0.60 % 0");
+    assert_eq!(output.row("any of 2A"), "any of 2A 500 0 0 % 0.60 % 0");
     assert!(!fixture.path("all/failures").exists(), "there are no failures to keep");
     let head = &lines(&fixture.path("all/runs.jsonl"))[0];
     assert_eq!((&head["line"], &head["shard"]), (&"head".into(), &"1/1".into()), "{head}");
@@ -66,9 +66,9 @@ fn a_note_says_when_further_seeds_reach_nothing_new() {
     let note = "further seeds have stopped reaching new coverage points in 2A::reaches_little\n";
     let too_early = stress(&fixture, &["--runs", "102", "--jobs", "1"]);
     assert!(!too_early.out.contains("further seeds"), "{}", too_early.out);
-    let said = stress(&fixture, &["--runs", "103", "--jobs", "1"]);
-    assert!(said.out.contains(note), "{}", said.out);
-    let row = said.row("2A::reaches_little 412 ");
+    let output = stress(&fixture, &["--runs", "103", "--jobs", "1"]);
+    assert!(output.out.contains(note), "{}", output.out);
+    let row = output.row("2A::reaches_little 412 ");
     assert!(row.ends_with(" 2 100"), "{row}");
 
     let without_random_tests = stress(&fixture, &["2A::passes", "--runs", "103"]);
@@ -78,11 +78,11 @@ fn a_note_says_when_further_seeds_reach_nothing_new() {
 #[test]
 fn the_rarest_situation_is_listed_first() {
     let fixture = Fixture::new(&["reaches_little"]);
-    let said = stress(&fixture, &["--runs", "10", "--situations"]);
-    let head = said.row("part 2A: 40 trials in ");
+    let output = stress(&fixture, &["--runs", "10", "--situations"]);
+    let head = output.row("part 2A: 40 trials in ");
     assert!(head.ends_with("reached 2 pairs and 0 triples, and missed 0 pairs"), "{head}");
-    let rows: Vec<_> = said.out.lines().filter(|line| line.ends_with("; it follows")).collect();
-    let [rare, common] = rows[..] else { panic!("{}", said.out) };
+    let rows: Vec<_> = output.out.lines().filter(|line| line.ends_with("; it follows")).collect();
+    let [rare, common] = rows[..] else { panic!("{}", output.out) };
     assert!(rare.trim().starts_with("2 ") && rare.contains("the server crashes"), "{rare}");
     assert!(common.trim().starts_with("18 ") && common.contains("a heartbeat arrives"), "{common}");
 }
@@ -90,13 +90,17 @@ fn the_rarest_situation_is_listed_first() {
 #[test]
 fn failed_runs_are_kept_with_seed_and_text() {
     let fixture = Fixture::new(&["fails_on_odd_seeds"]);
-    let said = stress(&fixture, &["--runs", "20", "--jobs", "1", "--out", "all", "--keep", "2"]);
-    assert_eq!(said.code, 1, "{}{}", said.out, said.err);
-    assert_eq!(said.total(), "total 20 runs: 10 passed, 10 failed");
-    assert_eq!(said.row("2A::fails_on_odd"), "2A::fails_on_odd_seeds 20 10 50 % 70 % 0");
-    assert!(said.out.contains("1  10 runs failed\n   FAIL  a committed entry "), "{}", said.out);
+    let output = stress(&fixture, &["--runs", "20", "--jobs", "1", "--out", "all", "--keep", "2"]);
+    assert_eq!(output.code, 1, "{}{}", output.out, output.err);
+    assert_eq!(output.total(), "total 20 runs: 10 passed, 10 failed");
+    assert_eq!(output.row("2A::fails_on_odd"), "2A::fails_on_odd_seeds 20 10 50 % 70 % 0");
+    assert!(
+        output.out.contains("1  10 runs failed\n   FAIL  a committed entry "),
+        "{}",
+        output.out
+    );
     let command = "--seed 1 --expect 0000000000000bad --battery ./battery\nkept    failures/";
-    assert!(said.out.contains(command), "{}", said.out);
+    assert!(output.out.contains(command), "{}", output.out);
 
     let folder = fixture.path("all/failures/2A-fails_on_odd_seeds-1");
     let log = std::fs::read_to_string(folder.join("log.txt")).expect("its text");
@@ -114,68 +118,73 @@ fn failed_runs_are_kept_with_seed_and_text() {
 fn no_run_finds_what_an_earlier_one_has_left() {
     let fixture = Fixture::new(&["remembers_earlier_runs", "makes_a_file"]);
     for clock in ["virtual", "real"] {
-        let said = stress(&fixture, &["--runs", "6", "--clock", clock]);
-        assert_eq!(said.total(), "total 12 runs: 12 passed", "{clock} clock\n{}", said.out);
+        let output = stress(&fixture, &["--runs", "6", "--clock", clock]);
+        assert_eq!(output.total(), "total 12 runs: 12 passed", "{clock} clock\n{}", output.out);
     }
 }
 
 #[test]
 fn a_run_that_dies_is_repeated_alone_and_the_others_go_on() {
     let fixture = Fixture::new(&["dies_once", "passes"]);
-    let said = stress(&fixture, &["--runs", "50"]);
-    assert_eq!(said.code, 0, "{}{}", said.out, said.err);
-    assert_eq!(said.total(), "total 100 runs: 100 passed");
+    let output = stress(&fixture, &["--runs", "50"]);
+    assert_eq!(output.code, 0, "{}{}", output.out, output.err);
+    assert_eq!(output.total(), "total 100 runs: 100 passed");
 }
 
 #[test]
 fn a_run_that_also_dies_alone_is_aborted() {
     let fixture = Fixture::new(&["aborts", "exits_zero"]);
-    let said = stress(&fixture, &["--runs", "5", "--out", "all"]);
+    let output = stress(&fixture, &["--runs", "5", "--out", "all"]);
     assert_eq!(
-        said.total(),
+        output.total(),
         "total 10 runs: 0 passed, 10 aborted",
         "exit code 0 does not mean that the run passed"
     );
-    assert_eq!(said.code, 1, "{}", said.out);
+    assert_eq!(output.code, 1, "{}", output.out);
     assert!(
-        said.out.contains("ABORTED  the process ended with signal # (SIGABRT)"),
+        output.out.contains("ABORTED  the process ended with signal # (SIGABRT)"),
         "{}",
-        said.out
+        output.out
     );
 }
 
 #[test]
 fn failures_with_the_same_signature_are_one_group() {
     let fixture = Fixture::new(&["fails_in_seven_ways"]);
-    let said = stress(&fixture, &["--runs", "70"]);
-    let groups = said.out.lines().filter(|line| line.ends_with("  10 runs failed")).count();
+    let output = stress(&fixture, &["--runs", "70"]);
+    let groups = output.out.lines().filter(|line| line.ends_with("  10 runs failed")).count();
     assert_eq!(
         groups, 7,
         "each rule has one group, whatever the servers and times are\n{}",
-        said.out
+        output.out
     );
-    assert!(said.out.contains("   servers # wait since # s\n"), "{}", said.out);
+    assert!(output.out.contains("   servers # wait since # s\n"), "{}", output.out);
 }
 
 #[test]
 fn a_stress_run_ends_after_enough_failures() {
     let fixture = Fixture::new(&["fails_on_odd_seeds"]);
-    let said = stress(&fixture, &["--until-fail", "--jobs", "1"]);
-    assert_eq!(said.code, 1, "{}", said.out);
-    let failed = |said: &GraderOutput| said.row("2A::fails").split(' ').nth(2).map(str::to_owned);
+    let output = stress(&fixture, &["--until-fail", "--jobs", "1"]);
+    assert_eq!(output.code, 1, "{}", output.out);
+    let failed =
+        |output: &GraderOutput| output.row("2A::fails").split(' ').nth(2).map(str::to_owned);
     // Runs that had already begun at the first failure still count.
     let count = |text: Option<String>| text.and_then(|text| text.parse::<u64>().ok());
-    assert!(count(failed(&said)).is_some_and(|count| (1..=4).contains(&count)), "{}", said.out);
-    let said = stress(&fixture, &["--max-failures", "10", "--jobs", "1"]);
-    assert!(count(failed(&said)).is_some_and(|count| (10..=14).contains(&count)), "{}", said.out);
+    assert!(count(failed(&output)).is_some_and(|count| (1..=4).contains(&count)), "{}", output.out);
+    let output = stress(&fixture, &["--max-failures", "10", "--jobs", "1"]);
+    assert!(
+        count(failed(&output)).is_some_and(|count| (10..=14).contains(&count)),
+        "{}",
+        output.out
+    );
 }
 
 #[test]
 fn a_stress_run_ends_after_its_duration() {
     let fixture = Fixture::new(&["waits_slowly"]);
-    let said = stress(&fixture, &["--duration", "1s", "--jobs", "1"]);
-    assert_eq!(said.code, 0, "{}{}", said.out, said.err);
-    assert!(said.total().ends_with("passed"), "{}", said.out);
+    let output = stress(&fixture, &["--duration", "1s", "--jobs", "1"]);
+    assert_eq!(output.code, 0, "{}{}", output.out, output.err);
+    assert!(output.total().ends_with("passed"), "{}", output.out);
 }
 
 #[test]
@@ -197,9 +206,9 @@ fn ctrl_c_prints_the_table_so_far() {
     assert_eq!(output.status.code(), Some(130), "{out}");
     assert!(out.contains("total 1 runs: 1 passed"), "{out}");
 
-    let said = stress(&fixture, &["2A::passes", "--runs", "3", "--out", "all", "--resume"]);
-    assert!(said.err.contains("resumed 1 runs are already done"), "{}", said.err);
-    assert_eq!(said.total(), "total 3 runs: 3 passed", "the command did the other two runs");
+    let resumed = stress(&fixture, &["2A::passes", "--runs", "3", "--out", "all", "--resume"]);
+    assert!(resumed.err.contains("resumed 1 runs are already done"), "{}", resumed.err);
+    assert_eq!(resumed.total(), "total 3 runs: 3 passed", "the command did the other two runs");
 }
 
 #[test]
@@ -209,11 +218,11 @@ fn shares_can_be_merged_again_and_again() {
     let whole = stress(&fixture, &[&runs[..], &["whole"]].concat());
     for share in ["1/3", "2/3", "3/3"] {
         let folder = format!("share-{}", &share[..1]);
-        let said = stress(&fixture, &[&runs[..], &[&folder, "--shard", share]].concat());
+        let output = stress(&fixture, &[&runs[..], &[&folder, "--shard", share]].concat());
         assert!(
-            said.err.contains(&format!("share {share}\n")),
+            output.err.contains(&format!("share {share}\n")),
             "stderr names the share\n{}",
-            said.err
+            output.err
         );
     }
     let shares = ["share-1", "share-2", "share-3"];
@@ -239,21 +248,25 @@ fn results_of_another_build_or_clock_are_refused() {
     let fixture = Fixture::new(&["passes"]);
     stress(&fixture, &["--runs", "3", "--out", "one"]);
     stress(&fixture, &["--runs", "3", "--out", "real", "--clock", "real"]);
-    let said = merge(&fixture, &["one", "real"]);
-    assert_eq!((said.code, said.out.as_str()), (3, ""), "{}", said.err);
-    assert!(said.err.contains("\n  clock virtual, and real\n"), "{}", said.err);
+    let output = merge(&fixture, &["one", "real"]);
+    assert_eq!((output.code, output.out.as_str()), (3, ""), "{}", output.err);
+    assert!(output.err.contains("\n  clock virtual, and real\n"), "{}", output.err);
 
     let head = std::fs::read_to_string(fixture.path("one/runs.jsonl")).expect("results");
     let build = head.split("\"build\":\"").nth(1).and_then(|rest| rest.get(..16)).expect("a build");
     std::fs::create_dir(fixture.path("other")).expect("a folder");
     let other = head.replace(build, "0123456789abcdef");
     std::fs::write(fixture.path("other/runs.jsonl"), other).expect("other results");
-    let said = merge(&fixture, &["one", "other"]);
-    assert_eq!(said.code, 3, "{}", said.err);
-    assert!(said.err.contains("`one` and `other` do not belong together"), "{}", said.err);
-    assert!(said.err.contains(&format!("build of the battery {build}, and 0123")), "{}", said.err);
-    let said = stress(&fixture, &["--runs", "3", "--out", "other", "--resume"]);
-    assert_eq!(said.code, 3, "--resume refuses them too\n{}", said.err);
+    let output = merge(&fixture, &["one", "other"]);
+    assert_eq!(output.code, 3, "{}", output.err);
+    assert!(output.err.contains("`one` and `other` do not belong together"), "{}", output.err);
+    assert!(
+        output.err.contains(&format!("build of the battery {build}, and 0123")),
+        "{}",
+        output.err
+    );
+    let output = stress(&fixture, &["--runs", "3", "--out", "other", "--resume"]);
+    assert_eq!(output.code, 3, "--resume refuses them too\n{}", output.err);
 }
 
 #[test]
@@ -261,9 +274,9 @@ fn results_are_not_overwritten_and_a_broken_line_is_repeated() {
     let fixture = Fixture::new(&["fails_on_odd_seeds"]);
     let args = ["--runs", "30", "--out", "all"];
     let first = stress(&fixture, &args);
-    let said = stress(&fixture, &args);
-    assert_eq!(said.code, 3, "{}", said.out);
-    assert!(said.err.contains("there are results in `all` already"), "{}", said.err);
+    let output = stress(&fixture, &args);
+    assert_eq!(output.code, 3, "{}", output.out);
+    assert!(output.err.contains("there are results in `all` already"), "{}", output.err);
 
     let path = fixture.path("all/runs.jsonl");
     let mut whole = std::fs::read(&path).expect("results");
@@ -278,9 +291,13 @@ fn results_are_not_overwritten_and_a_broken_line_is_repeated() {
     );
 
     std::fs::write(&path, "hello\n").expect("no results");
-    let said = merge(&fixture, &["all"]);
-    assert_eq!(said.code, 3, "{}", said.out);
-    assert!(said.err.contains("its first line is not that of a file of results"), "{}", said.err);
+    let output = merge(&fixture, &["all"]);
+    assert_eq!(output.code, 3, "{}", output.out);
+    assert!(
+        output.err.contains("its first line is not that of a file of results"),
+        "{}",
+        output.err
+    );
 }
 
 #[test]
@@ -289,10 +306,10 @@ fn the_share_follows_from_the_index_of_a_job_array() {
     let mut command = fixture.subcommand("stress", &["--runs", "8"]);
     command.env("SLURM_ARRAY_TASK_ID", "2").env("SLURM_ARRAY_TASK_MIN", "1");
     command.env("SLURM_ARRAY_TASK_COUNT", "4");
-    let said = run(command);
+    let output = run(command);
     let shown = "share 2/4 (Slurm array, SLURM_ARRAY_TASK_ID 2)";
-    assert!(said.err.contains(shown), "{}", said.err);
-    assert_eq!(said.total(), "total 2 runs: 2 passed", "seeds 2 and 6");
+    assert!(output.err.contains(shown), "{}", output.err);
+    assert_eq!(output.total(), "total 2 runs: 2 passed", "seeds 2 and 6");
 }
 
 #[test]
@@ -308,7 +325,7 @@ fn the_slurm_recipe_runs_the_share_of_its_index() {
     // The variables of `--array=3,7`.
     shell.env("SLURM_ARRAY_TASK_ID", "3").env("SLURM_ARRAY_TASK_MIN", "3");
     shell.env("SLURM_ARRAY_TASK_STEP", "4").env("SLURM_ARRAY_TASK_COUNT", "2");
-    let said = run(shell);
-    assert_eq!(said.total(), "total 10 runs: 10 passed", "a 64th\n{}", said.err);
-    assert!(said.err.contains("share 3/64"), "{}", said.err);
+    let output = run(shell);
+    assert_eq!(output.total(), "total 10 runs: 10 passed", "a 64th\n{}", output.err);
+    assert!(output.err.contains("share 3/64"), "{}", output.err);
 }

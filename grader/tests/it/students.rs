@@ -47,9 +47,9 @@ fn a_new_file_replaces_results_with_a_word_and_a_way_back() {
     assert_eq!(lab.run(&["undo", "submissions"]).code, 3, "it has no results");
     std::fs::remove_file(lab.folder.path().join("submissions/ann.zip")).expect("the old file");
     lab.write("submissions/ann.tgz", archive(PANICKING));
-    let said = lab.grade(&[]);
-    for words in ["` takes the place of `", "ann from 10 to 0", "undo results"] {
-        assert!(said.err.contains(words), "`{words}` is not in\n{}", said.err);
+    let output = lab.grade(&[]);
+    for text in ["` takes the place of `", "ann from 10 to 0", "undo results"] {
+        assert!(output.err.contains(text), "`{text}` is not in\n{}", output.err);
     }
     for expected in ["ann 0", "ann 10", "ann 0"] {
         assert_eq!(totals(&lab), [expected]);
@@ -82,8 +82,12 @@ fn a_group_is_graded_once_and_each_member_has_a_line() {
         "submissions/roster.csv",
         "file,id,days_late,total\nteam.zip,1,0,a\nteam.zip,2,1,b\n",
     );
-    let said = lab.grade(&[]);
-    assert!(said.err.contains("1 of 1\n") && said.err.contains("`roster_total`"), "{}", said.err);
+    let output = lab.grade(&[]);
+    assert!(
+        output.err.contains("1 of 1\n") && output.err.contains("`roster_total`"),
+        "{}",
+        output.err
+    );
     let lines = || lab.columns("results/scores.csv", &["id", "total", "final", "roster_total"]);
     assert_eq!(lines(), ["1 10 10 a", "2 10 5 b"]);
     lab.write("submissions/team.zip", archive(PANICKING));
@@ -101,11 +105,11 @@ fn an_interrupted_grading_after_an_update_keeps_the_old_points() {
     let mut command = lab.command("submissions", "results", &[]);
     let mut grader =
         command.stdout(Stdio::null()).stderr(Stdio::piped()).spawn().expect("a grader");
-    let mut said =
+    let mut output =
         BufReader::new(grader.stderr.take().expect("a pipe")).lines().map_while(Result::ok);
-    assert!(said.any(|line| line.starts_with("changed the lab")));
+    assert!(output.any(|line| line.starts_with("changed the lab")));
     Command::new("kill").args(["-INT", &grader.id().to_string()]).status().expect("kill");
-    assert!(said.any(|line| line.contains("no result in `results` has changed")));
+    assert!(output.any(|line| line.contains("no result in `results` has changed")));
     assert_eq!(grader.wait().expect("its end").code(), Some(130));
     assert_eq!(totals(&lab), ["ann 10", "bob 10"]);
 }
@@ -116,10 +120,10 @@ fn a_table_with_two_scales_or_frameworks_says_so() {
     ["ann", "bob", "cleo"].iter().for_each(|name| lab.submit(name, HONEST));
     assert!(!lab.grade(&[]).err.contains("mixed"));
     lab.write("points.toml", POINTS.replace("= 10\n", "= 6\n"));
-    let said = grade(&lab, "submissions/bob");
+    let output = grade(&lab, "submissions/bob");
     let note =
         "graded with another scale of points than ann: 6 points for 2A, not 10 points for 2A";
-    assert!(said.err.contains(note) && lab.read("class.html").contains(note), "{}", said.err);
+    assert!(output.err.contains(note) && lab.read("class.html").contains(note), "{}", output.err);
     assert_eq!(lab.columns("results/scores.csv", &["grader_note"]), ["", note, ""]);
     lab.write("lab/tests/src/lib.rs", format!("{CLAIMING}// An update.\n"));
     assert!(grade(&lab, "submissions/bob").err.contains("another framework than ann"));

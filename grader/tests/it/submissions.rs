@@ -101,8 +101,8 @@ fn each_submission_gets_its_own_result_among_others() {
                let _ = std::fs::write(log, \"made\");\n    eprintln!(\"made\");\n}\n";
     lab.submit("logs", log);
 
-    let said = lab.grade(&[]);
-    assert_eq!(said.code, 1, "{}\n{}", said.out, said.err);
+    let output = lab.grade(&[]);
+    assert_eq!(output.code, 1, "{}\n{}", output.out, output.err);
     for name in [
         "good",
         "by_notepad",
@@ -166,8 +166,8 @@ fn a_self_check_gives_the_answer_of_the_instructor_and_names_the_threads_of_std(
                   pub fn make() { println!(\"{:?}\", VOTES.lock()); }\n";
     lab.write("lab/raft/src/lib.rs", source);
     lab.submit("own", source);
-    let said = lab.grade(&[]);
-    assert!(said.err.contains("warning raft/src/lib.rs:1"), "{}", said.err);
+    let output = lab.grade(&[]);
+    assert!(output.err.contains("warning raft/src/lib.rs:1"), "{}", output.err);
     lab.assert_found("own", "refused", "mutable static");
 }
 
@@ -189,8 +189,8 @@ fn a_submission_that_passes_a_control_has_no_points() {
     lab.submit("honest", HONEST);
     lab.submit("tampers", "pub fn make() -> bool {\n    true\n}\n");
     for time in ["once", "again"] {
-        let said = lab.grade(&[]);
-        assert_eq!(said.code, 1, "{}\n{}", said.out, said.err);
+        let output = lab.grade(&[]);
+        assert_eq!(output.code, 1, "{}\n{}", output.out, output.err);
         lab.assert_found("honest", "graded", "");
         assert_eq!(lab.json("honest/grading.json")["points"], 10.0, "graded {time}");
         lab.assert_found("tampers", "refused", "it passed a control: 2A::passes");
@@ -266,8 +266,8 @@ fn shares_of_a_class_are_merged_to_what_one_machine_finds() {
     lab.submit("dan", "pub fn make() -> bool {");
     assert_eq!(lab.grade(&[]).code, 1, "one does not compile");
     for share in ["1/2", "2/2"] {
-        let said = lab.grade_to(&format!("part-{}", &share[..1]), &["--shard", share]);
-        assert_eq!(said.code, if share == "1/2" { 0 } else { 1 }, "{}", said.err);
+        let output = lab.grade_to(&format!("part-{}", &share[..1]), &["--shard", share]);
+        assert_eq!(output.code, if share == "1/2" { 0 } else { 1 }, "{}", output.err);
     }
     let names = |folder: &str| {
         fs::read_dir(lab.folder.path().join(folder))
@@ -306,9 +306,9 @@ fn autolab_gets_its_line_only_for_a_single_submission() {
     let lab = Lab::new();
     lab.submit("ann", GOOD);
     lab.submit("bob", GOOD);
-    let said = lab.grade(&["--autolab"]);
-    assert_eq!(said.code, 3, "{}", said.err);
-    assert!(said.err.contains("for one submission, and there are 2"), "{}", said.err);
+    let output = lab.grade(&["--autolab"]);
+    assert_eq!(output.code, 3, "{}", output.err);
+    assert!(output.err.contains("for one submission, and there are 2"), "{}", output.err);
 }
 
 #[test]
@@ -316,9 +316,9 @@ fn a_secret_that_can_be_guessed_is_refused() {
     let lab = Lab::new();
     lab.submit("ann", GOOD);
     lab.write("secret", "42");
-    let said = lab.grade(&["--secret", "secret"]);
-    assert_eq!(said.code, 3, "{}", said.err);
-    assert!(said.err.contains("the secret in `secret` has 2 bytes"), "{}", said.err);
+    let output = lab.grade(&["--secret", "secret"]);
+    assert_eq!(output.code, 3, "{}", output.err);
+    assert!(output.err.contains("the secret in `secret` has 2 bytes"), "{}", output.err);
     assert!(!Path::new(&lab.folder.path().join("results")).exists(), "the grader wrote no file");
 }
 
@@ -328,10 +328,10 @@ fn every_format_has_the_same_result() {
     lab.submit("ann", GOOD);
     lab.write("submissions/roster.csv", "file,student_id,days_late\nann,7,1\n");
     lab.write("points.toml", format!("{POINTS}[late]\npercent_off = [10]\n"));
-    let said = lab.grade(&["--autolab"]);
+    let autolab = lab.grade(&["--autolab"]);
     // Its runs send no record.
-    assert_eq!(said.code, 1, "{}", said.err);
-    let closing = said.out.lines().last().expect("a line");
+    assert_eq!(autolab.code, 1, "{}", autolab.err);
+    let closing = autolab.out.lines().last().expect("a line");
     assert_eq!(closing, r#"{"scoreboard":[0.0,0.0],"scores":{"2A":0.0}}"#);
     assert_eq!(lab.read("ann/autolab.json").trim_end(), closing);
 
@@ -388,8 +388,8 @@ fn a_crate_that_is_not_submitted_has_no_runs_and_no_points() {
     lab.submit("ann", GOOD);
     lab.submit("bob", GOOD);
     lab.write("submissions/bob/kvraft/src/lib.rs", "");
-    let said = lab.grade(&[]);
-    assert_eq!(said.code, 1, "{}", said.err);
+    let output = lab.grade(&[]);
+    assert_eq!(output.code, 1, "{}", output.err);
     let of_ann = lab.json("ann/grading.json");
     let basic = &of_ann["parts"][1]["tests"][0];
     assert_eq!(basic["runs"].as_array().map(Vec::len), Some(0), "{basic}");
@@ -416,20 +416,20 @@ fn no_text_of_a_submission_breaks_the_xml() {
 #[test]
 fn empty_and_missing_folders_are_errors() {
     let lab = Lab::new();
-    let said = lab.grade(&[]);
-    assert_eq!(said.code, 4, "there are no submissions");
-    assert!(said.err.contains("run     the same command with another folder"), "{}", said.err);
+    let output = lab.grade(&[]);
+    assert_eq!(output.code, 4, "there are no submissions");
+    assert!(output.err.contains("run     the same command with another folder"), "{}", output.err);
     let mut unnamed = grader();
     unnamed.current_dir(&lab.folder).args(["--out", "results"]);
-    let said = run(unnamed);
-    assert_eq!(said.code, 3, "{}", said.err);
+    let output = run(unnamed);
+    assert_eq!(output.code, 3, "{}", output.err);
     assert!(
-        said.err.contains("their folder is not named\nrun     ./grade.sh SUBMISSIONS"),
+        output.err.contains("their folder is not named\nrun     ./grade.sh SUBMISSIONS"),
         "{}",
-        said.err
+        output.err
     );
     fs::remove_dir(lab.folder.path().join("submissions")).expect("the folder is empty");
-    let said = lab.grade(&[]);
-    assert_eq!(said.code, 3, "{}", said.err);
-    assert!(said.err.contains("`submissions` cannot be read"), "{}", said.err);
+    let output = lab.grade(&[]);
+    assert_eq!(output.code, 3, "{}", output.err);
+    assert!(output.err.contains("`submissions` cannot be read"), "{}", output.err);
 }

@@ -153,9 +153,9 @@ impl Term {
         self.lab.write("export.csv", self.export());
         let args =
             [self.part, "--roster", "export.csv", "--secret", &format!("secret-{}", self.part)];
-        let said = run(self.lab.command(path, self.part, &args));
-        assert!(said.code <= 1 && !said.err.contains("mixed"), "{}{}", said.out, said.err);
-        said
+        let output = run(self.lab.command(path, self.part, &args));
+        assert!(output.code <= 1 && !output.err.contains("mixed"), "{}{}", output.out, output.err);
+        output
     }
 
     /// A column of a table, for the students in their order.
@@ -193,7 +193,7 @@ impl Term {
     }
 }
 
-fn play(platform: Platform) {
+fn grade_a_term(platform: Platform) {
     let lab = Lab::claiming();
     let battery = CLAIMING.replace("passes: test", "passes: test\\n2B::passes: test");
     lab.write("lab/tests/src/lib.rs", &battery);
@@ -217,8 +217,12 @@ fn play(platform: Platform) {
     term.assert_points(["10", "0", "10", ""]);
 
     term.uploads.push((1, HONEST));
-    let said = term.grade_download(&[0, 1]);
-    assert!(said.err.contains(" from 0 to 10") && said.err.contains("1 of 1\n"), "{}", said.err);
+    let output = term.grade_download(&[0, 1]);
+    assert!(
+        output.err.contains(" from 0 to 10") && output.err.contains("1 of 1\n"),
+        "{}",
+        output.err
+    );
     term.assert_points(["10", "10", "10", ""]);
 
     // The late student is not in the download, and gets the new points too.
@@ -227,8 +231,12 @@ fn play(platform: Platform) {
     term.assert_points(["6", "6", "6", ""]);
 
     term.lab.write("lab/tests/src/lib.rs", format!("{battery}// An update.\n"));
-    let said = term.grade_download(&[0, 1]);
-    assert!(said.err.contains("changed the lab") && said.err.contains("3 of 3"), "{}", said.err);
+    let output = term.grade_download(&[0, 1]);
+    assert!(
+        output.err.contains("changed the lab") && output.err.contains("3 of 3"),
+        "{}",
+        output.err
+    );
     term.assert_points(["6", "6", "6", ""]);
 
     term.part = "2B";
@@ -238,18 +246,18 @@ fn play(platform: Platform) {
 
     // The second command adds a deadline to the folder of the term.
     for folders in [&["2A", "2B"][..], &["2B"]] {
-        let said = term.lab.run(&[&["merge", "--out", "term"], folders].concat());
-        assert_eq!(said.code, 0, "{}", said.err);
+        let output = term.lab.run(&[&["merge", "--out", "term"], folders].concat());
+        assert_eq!(output.code, 0, "{}", output.err);
         assert_eq!(term.column("term/scores.csv", "total"), ["12", "6", "6", "6"]);
         assert_eq!(term.column("term/scores.csv", "of"), ["12"; 4]);
     }
     if matches!(platform, Platform::Moodle | Platform::Gradescope) {
-        let said = term.lab.run(&["merge", "term", "--out", "term", "--roster", "export.csv"]);
+        let output = term.lab.run(&["merge", "term", "--out", "term", "--roster", "export.csv"]);
         assert_eq!(
-            said.err.contains("gets nothing for"),
+            output.err.contains("gets nothing for"),
             platform == Platform::Moodle,
             "{}",
-            said.err
+            output.err
         );
         assert_eq!(term.gradebook("term", ""), ["12", "6", "6", "6"]);
     } else {
@@ -260,25 +268,25 @@ fn play(platform: Platform) {
 
 #[test]
 fn on_canvas() {
-    play(Platform::Canvas);
+    grade_a_term(Platform::Canvas);
 }
 
 #[test]
 fn on_moodle() {
-    play(Platform::Moodle);
+    grade_a_term(Platform::Moodle);
 }
 
 #[test]
 fn on_blackboard() {
-    play(Platform::Blackboard);
+    grade_a_term(Platform::Blackboard);
 }
 
 #[test]
 fn on_brightspace() {
-    play(Platform::Brightspace);
+    grade_a_term(Platform::Brightspace);
 }
 
 #[test]
 fn on_gradescope() {
-    play(Platform::Gradescope);
+    grade_a_term(Platform::Gradescope);
 }

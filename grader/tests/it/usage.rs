@@ -8,10 +8,14 @@ use crate::common::{Fixture, grader, run};
 
 #[test]
 fn help_names_every_exit_code() {
-    let said = Fixture::new(&["passes"]).run(&["--help"]);
-    assert_eq!(said.code, 0, "{}", said.err);
+    let output = Fixture::new(&["passes"]).run(&["--help"]);
+    assert_eq!(output.code, 0, "{}", output.err);
     for code in ["0  ", "1  ", "2  ", "3  ", "4  ", "5  ", "120..124", "130  "] {
-        assert!(said.out.contains(&format!("\n  {code}")), "{code} is missing in\n{}", said.out);
+        assert!(
+            output.out.contains(&format!("\n  {code}")),
+            "{code} is missing in\n{}",
+            output.out
+        );
     }
 }
 
@@ -23,49 +27,49 @@ fn grade_sh_prints_the_same_help() {
         ["grade", "stress", "merge", "mutants", "replay", "handout", "decide", "undo", "history"]
     {
         let mut grader = grader();
-        let words = if command == "grade" { &["--help"][..] } else { &[command, "--help"] };
-        let said = run({
-            grader.args(words);
+        let message = if command == "grade" { &["--help"][..] } else { &[command, "--help"] };
+        let output = run({
+            grader.args(message);
             grader
         });
         let file = root.join(format!("grader/help/{command}.txt"));
         let text = std::fs::read_to_string(&file).unwrap_or_default();
         assert!(
-            said.out == text,
+            output.out == text,
             "{} is not the grader's help; write it again with\n  \
              cargo run -q -p grader -- {} > grader/help/{command}.txt",
             file.display(),
-            words.join(" ")
+            message.join(" ")
         );
         let mut door = Command::new("/bin/sh");
-        door.arg(root.join("grade.sh")).args(words).env("PATH", "/usr/bin:/bin");
+        door.arg(root.join("grade.sh")).args(message).env("PATH", "/usr/bin:/bin");
         assert_eq!(run(door).out, text, "grade.sh prints the same text, and does not need cargo");
     }
 }
 
 #[test]
 fn an_unknown_flag_is_a_usage_error() {
-    let said = Fixture::new(&["passes"]).run(&["--cores", "2"]);
-    assert_eq!(said.code, 3, "the exit code is not clap's own 2\n{}", said.err);
-    assert!(said.err.contains("unexpected argument '--cores'"), "{}", said.err);
-    let said = Fixture::new(&["passes"]).run(&["--runs", "0"]);
-    assert_eq!(said.code, 3, "zero runs are refused\n{}", said.err);
+    let output = Fixture::new(&["passes"]).run(&["--cores", "2"]);
+    assert_eq!(output.code, 3, "the exit code is not clap's own 2\n{}", output.err);
+    assert!(output.err.contains("unexpected argument '--cores'"), "{}", output.err);
+    let output = Fixture::new(&["passes"]).run(&["--runs", "0"]);
+    assert_eq!(output.code, 3, "zero runs are refused\n{}", output.err);
 }
 
 #[test]
 fn an_unknown_part_is_a_usage_error() {
-    let said = Fixture::new(&["passes"]).run(&["2E"]);
-    assert_eq!((said.code, said.out.as_str()), (3, ""), "{}", said.err);
+    let output = Fixture::new(&["passes"]).run(&["2E"]);
+    assert_eq!((output.code, output.out.as_str()), (3, ""), "{}", output.err);
     assert_eq!(
-        said.err,
+        output.err,
         "error[usage]: there is no part and no test `2E`\n  \
          there are the parts 2A\n\
          run     ./grade.sh --help\n\
          means   nothing was run, and no result was changed; exit code 3\n"
     );
-    let said = Fixture::new(&["passes", "fails"]).run(&["2a::pass"]);
-    assert_eq!(said.code, 3, "{}", said.err);
-    assert!(said.err.contains("\n  part 2A has 2A::passes, 2A::fails\n"), "{}", said.err);
+    let output = Fixture::new(&["passes", "fails"]).run(&["2a::pass"]);
+    assert_eq!(output.code, 3, "{}", output.err);
+    assert!(output.err.contains("\n  part 2A has 2A::passes, 2A::fails\n"), "{}", output.err);
 }
 
 #[test]
@@ -75,10 +79,10 @@ fn a_part_without_tests_is_an_error() {
         "[part.2A]",
         "[part.3A]\ntitle = \"later\"\npoints = 0\ncurve = \"quadratic\"\n[part.2A]",
     );
-    let said = fixture.run(&["3A"]);
-    assert_eq!(said.code, 4, "{}", said.err);
+    let output = fixture.run(&["3A"]);
+    assert_eq!(output.code, 4, "{}", output.err);
     assert_eq!(
-        said.err,
+        output.err,
         "error[selection]: nothing to grade: part 3A has no tests\n\
          run     ./grade.sh        without a part, to grade all parts\n\
          means   nothing was graded; exit code 4\n"
@@ -88,34 +92,34 @@ fn a_part_without_tests_is_an_error() {
 #[test]
 fn all_names_of_parts_and_tests_select_them() {
     let fixture = Fixture::new(&["passes", "passes_too", "fails"]);
-    for (words, counts) in [
+    for (text, counts) in [
         (&["2A"][..], "3 runs: 2 passed, 1 failed"),
         (&["2A::passes"], "1 run: 1 passed"),
         (&["passes"], "1 run: 1 passed"),
         (&["passes", "2A::passes_too", "passes"], "2 runs: 2 passed"),
     ] {
-        let said = fixture.run(&[&["--clock", "virtual", "--runs", "1"], words].concat());
-        assert_eq!(said.counts(), counts, "{words:?}");
+        let output = fixture.run(&[&["--clock", "virtual", "--runs", "1"], text].concat());
+        assert_eq!(output.counts(), counts, "{text:?}");
     }
 }
 
 #[test]
 fn runs_use_consecutive_seeds() {
     let fixture = Fixture::new(&["fails_on_odd_seeds"]);
-    let said = fixture.run(&["--clock", "virtual", "--seed", "6", "--runs", "5"]);
-    assert_eq!(said.counts(), "5 runs: 3 passed, 2 failed", "6, 8 and 10 are even");
+    let output = fixture.run(&["--clock", "virtual", "--seed", "6", "--runs", "5"]);
+    assert_eq!(output.counts(), "5 runs: 3 passed, 2 failed", "6, 8 and 10 are even");
     assert!(
-        said.out.contains("3.6 / 10"),
+        output.out.contains("3.6 / 10"),
         "three of five runs passed, and the curve is a square\n{}",
-        said.out
+        output.out
     );
 }
 
 #[test]
 fn clocks_are_weighted() {
-    let said = Fixture::new(&["fails_under_the_real_clock"]).run(&[]);
-    assert_eq!(said.counts(), "3 runs: 2 passed, 1 failed", "two virtual, one real");
-    assert!(said.out.contains("8 / 10"), "the virtual clock counts 80 percent\n{}", said.out);
+    let output = Fixture::new(&["fails_under_the_real_clock"]).run(&[]);
+    assert_eq!(output.counts(), "3 runs: 2 passed, 1 failed", "two virtual, one real");
+    assert!(output.out.contains("8 / 10"), "the virtual clock counts 80 percent\n{}", output.out);
 }
 
 #[test]
@@ -146,13 +150,17 @@ fn a_file_that_is_no_battery_is_an_infrastructure_error() {
     let fixture = Fixture::new(&["passes"]);
     std::fs::remove_file(fixture.path("battery")).expect("the file exists");
     std::os::unix::fs::symlink("/bin/false", fixture.path("battery")).expect("another battery");
-    let said = fixture.run(&[]);
-    assert_eq!(said.code, 121, "{}", said.err);
-    assert!(said.err.contains("`./battery` does not list its tests: exit code 1"), "{}", said.err);
+    let output = fixture.run(&[]);
+    assert_eq!(output.code, 121, "{}", output.err);
+    assert!(
+        output.err.contains("`./battery` does not list its tests: exit code 1"),
+        "{}",
+        output.err
+    );
     std::fs::remove_file(fixture.path("battery")).expect("the file exists");
-    let said = fixture.run(&[]);
-    assert_eq!(said.code, 121, "{}", said.err);
-    assert!(said.err.contains("No such file or directory"), "{}", said.err);
+    let output = fixture.run(&[]);
+    assert_eq!(output.code, 121, "{}", output.err);
+    assert!(output.err.contains("No such file or directory"), "{}", output.err);
 }
 
 /// A very small workspace, with a battery that needs `raft`.
@@ -195,8 +203,8 @@ fn grade(workspace: &Path) -> common::GraderOutput {
 #[test]
 fn compiler_errors_are_reported_in_a_few_lines() {
     let folder = workspace("pub fn make() {\n    let _: u64 = Some(1_u64);\n    voted();\n}\n");
-    let said = grade(folder.path());
-    assert_eq!(said.code, 5, "{}", said.err);
+    let output = grade(folder.path());
+    assert_eq!(output.code, 5, "{}", output.err);
     for line in [
         "error[build]: the working tree does not compile: 2 errors in raft",
         "  raft/src/lib.rs:2:18  expected `u64`, found `Option<u64>`",
@@ -204,22 +212,26 @@ fn compiler_errors_are_reported_in_a_few_lines() {
         "run     cargo check -p raft",
         "means   no test was run; exit code 5",
     ] {
-        assert!(said.err.lines().any(|said| said == line), "`{line}` is missing in\n{}", said.err);
+        assert!(
+            output.err.lines().any(|output| output == line),
+            "`{line}` is missing in\n{}",
+            output.err
+        );
     }
     assert_eq!(
-        said.err.lines().count(),
+        output.err.lines().count(),
         6,
         "five lines and the progress of the build\n{}",
-        said.err
+        output.err
     );
 }
 
 #[test]
 fn a_workspace_that_compiles_is_tested() {
     let folder = workspace("pub fn make() {}\n");
-    let said = grade(folder.path());
+    let output = grade(folder.path());
     // The battery lists its test, and sends no record.
-    assert_eq!((said.code, said.counts().as_str()), (1, "3 runs: 0 passed, 3 aborted"));
+    assert_eq!((output.code, output.counts().as_str()), (1, "3 runs: 0 passed, 3 aborted"));
 }
 
 #[test]
@@ -233,8 +245,8 @@ fn a_grading_and_a_short_stress_run_use_the_build_of_cargo_test() {
     let points = Fixture::new(&["passes"]);
     let compiled = |mut command: Command| {
         command.current_dir(&folder).env("RUSTC_WRAPPER", &wrapper).env_remove("CARGO_TARGET_DIR");
-        let said = run(command);
-        (std::fs::remove_file(folder.path().join("compiled")).is_ok(), said.err)
+        let output = run(command);
+        (std::fs::remove_file(folder.path().join("compiled")).is_ok(), output.err)
     };
     let grade = |args: &[&str]| {
         let mut command = grader();
@@ -262,9 +274,9 @@ fn a_grading_and_a_short_stress_run_use_the_build_of_cargo_test() {
 fn a_workspace_that_cargo_refuses_is_an_infrastructure_error() {
     let folder = workspace("pub fn make() {}\n");
     std::fs::write(folder.path().join("Cargo.toml"), "[workspace").expect("a file");
-    let said = grade(folder.path());
-    assert_eq!(said.code, 121, "{}", said.err);
-    assert!(said.err.contains("names no error in the code"), "{}", said.err);
+    let output = grade(folder.path());
+    assert_eq!(output.code, 121, "{}", output.err);
+    assert!(output.err.contains("names no error in the code"), "{}", output.err);
 }
 
 #[test]
@@ -278,18 +290,18 @@ fn grade_sh_and_the_grader_report_a_missing_toolchain() {
     }
     let mut command = Command::new("/bin/sh");
     command.arg(door).env("PATH", tools.path()).env_remove("CARGO");
-    let said = run(command);
-    assert_eq!(said.code, 120, "{}", said.err);
-    assert!(said.err.starts_with("error[toolchain]: cargo is not"), "{}", said.err);
+    let output = run(command);
+    assert_eq!(output.code, 120, "{}", output.err);
+    assert!(output.err.starts_with("error[toolchain]: cargo is not"), "{}", output.err);
 
     let folder = workspace("");
     let mut command = grader();
     let points = Fixture::new(&["passes"]);
     command.arg("--workspace").arg(folder.path()).arg("--grading").arg(points.path("points.toml"));
     command.env_remove("CARGO").env("PATH", "/nowhere");
-    let said = run(command);
-    assert_eq!(said.code, 120, "{}", said.err);
-    assert!(said.err.starts_with("error[toolchain]: cargo cannot be started"), "{}", said.err);
+    let output = run(command);
+    assert_eq!(output.code, 120, "{}", output.err);
+    assert!(output.err.starts_with("error[toolchain]: cargo cannot be started"), "{}", output.err);
 }
 
 /// The build of the runner takes minutes. Without cargo on the PATH, none can begin.
@@ -308,9 +320,9 @@ fn the_go_command_answers_wrong_use_before_it_builds() {
             .env("LAB_WORKSPACE", lab)
             .env("PATH", "/nowhere")
             .env_remove("CARGO");
-        let said = run(command);
-        assert_eq!(said.code, code, "{}", said.err);
-        assert!((said.out + &said.err).contains(expected), "{word}: {}", said.err);
+        let output = run(command);
+        assert_eq!(output.code, code, "{}", output.err);
+        assert!((output.out + &output.err).contains(expected), "{word}: {}", output.err);
     }
 }
 
@@ -320,6 +332,6 @@ fn with_out_the_word_go_names_a_folder_of_submissions() {
     let mut command = grader();
     command.args(["go", "--out", "results"]).current_dir(&folder);
     command.env("LAB_WORKSPACE", Path::new(env!("CARGO_MANIFEST_DIR")).join(".."));
-    let said = run(command);
-    assert!(said.err.contains("`./go`"), "{}", said.err);
+    let output = run(command);
+    assert!(output.err.contains("`./go`"), "{}", output.err);
 }

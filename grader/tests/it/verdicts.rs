@@ -8,12 +8,12 @@ use crate::common::Fixture;
 /// One virtual run of one test of the fake battery.
 #[track_caller]
 fn assert_run(test: &str, code: i32, counts: &str) -> String {
-    let said = Fixture::new(&[test]).run(&["--clock", "virtual", "--runs", "1"]);
-    let out = &said.out;
-    let err = &said.err;
-    assert_eq!(said.code, code, "exit code of {test}\n{out}\n{err}");
-    assert_eq!(said.counts(), format!("1 run: {counts}"), "verdict of {test}\n{out}\n{err}");
-    said.steady()
+    let output = Fixture::new(&[test]).run(&["--clock", "virtual", "--runs", "1"]);
+    let out = &output.out;
+    let err = &output.err;
+    assert_eq!(output.code, code, "exit code of {test}\n{out}\n{err}");
+    assert_eq!(output.counts(), format!("1 run: {counts}"), "verdict of {test}\n{out}\n{err}");
+    output.steady()
 }
 
 /// Like [`assert_run`], and compares the whole output with the test's snapshot.
@@ -87,18 +87,18 @@ fn a_hang_ends_at_its_limit() {
 #[test]
 fn an_endless_loop_ends_at_its_limit() {
     let fixture = Fixture::new(&["loops"]).changed("virtual_wall_s = 1", "virtual_wall_s = 60");
-    let said = fixture.run(&["--clock", "virtual", "--runs", "1"]);
-    assert_eq!(said.code, 1, "{}", said.out);
-    assert!(said.out.contains("stopped at its limit of 1 s of CPU time"), "{}", said.out);
-    assert!(!said.out.contains("no pause"), "{}", said.out);
+    let output = fixture.run(&["--clock", "virtual", "--runs", "1"]);
+    assert_eq!(output.code, 1, "{}", output.out);
+    assert!(output.out.contains("stopped at its limit of 1 s of CPU time"), "{}", output.out);
+    assert!(!output.out.contains("no pause"), "{}", output.out);
 }
 
 #[test]
 fn a_stopped_run_names_its_busy_loop_after_much_other_output() {
     let fixture = Fixture::new(&["polls"]).changed("virtual_wall_s = 1", "virtual_wall_s = 60");
-    let said = fixture.run(&["--clock", "virtual", "--runs", "1"]);
-    assert_eq!(said.counts(), "1 run: 0 passed, 1 aborted", "{}", said.out);
-    assert!(said.out.contains("thread 'poll' is at raft/src/raft.rs:4"), "{}", said.out);
+    let output = fixture.run(&["--clock", "virtual", "--runs", "1"]);
+    assert_eq!(output.counts(), "1 run: 0 passed, 1 aborted", "{}", output.out);
+    assert!(output.out.contains("thread 'poll' is at raft/src/raft.rs:4"), "{}", output.out);
 }
 
 #[test]
@@ -106,22 +106,22 @@ fn a_memory_hog_ends_at_its_limit() {
     let fixture =
         Fixture::new(&["eats_memory"]).changed("virtual_wall_s = 1", "virtual_wall_s = 60");
     let fixture = fixture.changed("virtual_cpu_s = 1", "virtual_cpu_s = 60");
-    let said = fixture.run(&["--clock", "virtual", "--runs", "1"]);
-    assert_eq!(said.code, 1, "{}", said.out);
-    assert!(said.out.contains("stopped at its limit of 200 MiB of memory"), "{}", said.out);
+    let output = fixture.run(&["--clock", "virtual", "--runs", "1"]);
+    assert_eq!(output.code, 1, "{}", output.out);
+    assert!(output.out.contains("stopped at its limit of 200 MiB of memory"), "{}", output.out);
 }
 
 #[test]
 fn a_flood_of_output_ends_at_its_limit() {
     let fixture = Fixture::new(&["floods"]).changed("virtual_wall_s = 1", "virtual_wall_s = 60");
     let fixture = fixture.changed("virtual_cpu_s = 1", "virtual_cpu_s = 60");
-    let said = fixture.run(&["--clock", "virtual", "--runs", "1"]);
-    assert_eq!(said.code, 1, "{}", said.out);
-    assert!(said.out.contains("stopped at its limit of 8 MiB of output"), "{}", said.out);
+    let output = fixture.run(&["--clock", "virtual", "--runs", "1"]);
+    assert_eq!(output.code, 1, "{}", output.out);
+    assert!(output.out.contains("stopped at its limit of 8 MiB of output"), "{}", output.out);
     assert!(
-        said.out.len() < 10_000,
+        output.out.len() < 10_000,
         "the report has too much of the output: {} bytes",
-        said.out.len()
+        output.out.len()
     );
 }
 
@@ -148,22 +148,22 @@ fn inconclusive_is_repeated_three_times_and_left_out() {
 fn inconclusive_is_repeated_only_while_its_test_can_get_points() {
     for (curve, repeat_count) in [("quadratic", 1), ("all-or-nothing", 0)] {
         let fixture = Fixture::new(&["is_inconclusive_and_then_fails"]).changed("quadratic", curve);
-        let said = fixture.run(&["--clock", "virtual", "--runs", "6", "--jobs", "1"]);
-        let repeats = said.err.matches(" again: ").count();
-        assert_eq!((said.code, repeats), (1, repeat_count), "{curve}\n{}", said.err);
+        let output = fixture.run(&["--clock", "virtual", "--runs", "6", "--jobs", "1"]);
+        let repeats = output.err.matches(" again: ").count();
+        assert_eq!((output.code, repeats), (1, repeat_count), "{curve}\n{}", output.err);
     }
 }
 
 #[test]
 fn inconclusive_counts_as_what_a_repeat_says() {
     let fixture = Fixture::new(&["is_inconclusive_twice"]);
-    let said = fixture.run(&["--clock", "virtual", "--runs", "1"]);
-    assert_eq!((said.code, said.counts().as_str()), (0, "1 run: 1 passed"), "{}", said.out);
-    let repeats = said.err.lines().filter(|line| line.contains(" again: ")).count();
+    let output = fixture.run(&["--clock", "virtual", "--runs", "1"]);
+    assert_eq!((output.code, output.counts().as_str()), (0, "1 run: 1 passed"), "{}", output.out);
+    let repeats = output.err.lines().filter(|line| line.contains(" again: ")).count();
     assert_eq!(
         repeats, 2,
         "the first repeat is undecided, and the second one passes\n{}",
-        said.err
+        output.err
     );
 }
 
@@ -176,24 +176,24 @@ fn who_keeps_a_run_from_being_decided_does_not_pass_for_it() {
         let fixture = Fixture::new(&[test])
             .changed("real_wall_s = 1", "real_wall_s = 30")
             .changed("memory_mib = 200", "memory_mib = 2000");
-        let said = fixture.run(&["--clock", "real"]);
-        assert_eq!((said.code, said.counts().as_str()), (1, "1 run: 0 passed, 1 aborted"));
-        assert!(said.out.contains("the code under test prevented a decision"), "{}", said.out);
-        assert!(said.out.contains(why), "`{why}` is not in\n{}", said.out);
+        let output = fixture.run(&["--clock", "real"]);
+        assert_eq!((output.code, output.counts().as_str()), (1, "1 run: 0 passed, 1 aborted"));
+        assert!(output.out.contains("the code under test prevented a decision"), "{}", output.out);
+        assert!(output.out.contains(why), "`{why}` is not in\n{}", output.out);
     }
 }
 
 #[test]
 fn a_failure_is_replayed_by_what_compares_it() {
     let fixture = Fixture::new(&["fails_in_seven_ways"]);
-    let said = fixture.run(&["--clock", "virtual", "--runs", "1"]);
+    let output = fixture.run(&["--clock", "virtual", "--runs", "1"]);
     let replay = "\nreplay  ./grade.sh replay 2A::fails_in_seven_ways --seed 1 --expect \
                   0000000000000bad\n";
-    assert!(said.out.contains(replay), "{}", said.out);
+    assert!(output.out.contains(replay), "{}", output.out);
     assert!(
-        !said.out.contains("as the battery says"),
+        !output.out.contains("as the battery says"),
         "the text has only one command\n{}",
-        said.out
+        output.out
     );
 }
 
@@ -207,22 +207,22 @@ fn a_framework_error_is_never_called_a_failure() {
 #[test]
 fn a_failure_outweighs_what_is_undecided() {
     let fixture = Fixture::new(&["fails", "is_inconclusive", "finds_a_framework_error", "passes"]);
-    let said = fixture.run(&["--clock", "virtual", "--runs", "1"]);
-    assert_eq!(said.code, 1, "{}", said.out);
-    assert!(said.out.contains("total 10 of 40 points, 20 undecided"), "{}", said.out);
+    let output = fixture.run(&["--clock", "virtual", "--runs", "1"]);
+    assert_eq!(output.code, 1, "{}", output.out);
+    assert!(output.out.contains("total 10 of 40 points, 20 undecided"), "{}", output.out);
 }
 
 #[test]
 fn a_process_that_lives_on_after_its_record_is_ended_and_passes() {
-    let said = Fixture::new(&["passes_and_lives_on"]).run(&["--clock", "real"]);
-    assert_eq!((said.code, said.counts().as_str()), (0, "1 run: 1 passed"), "{}", said.out);
+    let output = Fixture::new(&["passes_and_lives_on"]).run(&["--clock", "real"]);
+    assert_eq!((output.code, output.counts().as_str()), (0, "1 run: 1 passed"), "{}", output.out);
 }
 
 #[test]
 fn what_a_process_leaves_behind_is_ended_too() {
     let fixture = Fixture::new(&["passes_and_leaves_a_child"]);
-    let said = fixture.run(&["--clock", "real"]);
-    assert_eq!((said.code, said.counts().as_str()), (0, "1 run: 1 passed"), "{}", said.out);
+    let output = fixture.run(&["--clock", "real"]);
+    assert_eq!((output.code, output.counts().as_str()), (0, "1 run: 1 passed"), "{}", output.out);
     let child = std::fs::read_to_string(fixture.path("battery.child"))
         .expect("the run wrote the number of its child");
     assert!(is_gone(&child), "the child {child} still runs");
@@ -243,11 +243,11 @@ fn is_gone(process: &str) -> bool {
 #[test]
 fn notes_beside_a_pass_are_shown_once() {
     let fixture = Fixture::new(&["notes_a_hazard"]);
-    let said = fixture.run(&["--clock", "virtual", "--runs", "5"]);
-    assert_eq!(said.code, 0, "{}", said.out);
+    let output = fixture.run(&["--clock", "virtual", "--runs", "5"]);
+    assert_eq!(output.code, 0, "{}", output.out);
     let line =
         "note    lock hazard at raft/src/raft.rs:7\n        in 5 runs, first of 2A::notes_a_hazard";
-    assert_eq!(said.out.matches(line).count(), 1, "{}", said.out);
+    assert_eq!(output.out.matches(line).count(), 1, "{}", output.out);
 }
 
 #[test]
@@ -275,8 +275,13 @@ fn ctrl_c_ends_the_runs_and_prints_the_table_so_far() {
 fn a_test_whose_first_runs_all_fail_gets_no_more() {
     let fixture = Fixture::new(&["fails", "fails_on_odd_seeds"]);
     for jobs in ["1", "4"] {
-        let said = fixture.run(&["--clock", "virtual", "--runs", "12", "--jobs", jobs]);
-        assert_eq!(said.counts(), "17 runs: 6 passed, 11 failed", "{jobs} at once\n{}", said.out);
+        let output = fixture.run(&["--clock", "virtual", "--runs", "12", "--jobs", jobs]);
+        assert_eq!(
+            output.counts(),
+            "17 runs: 6 passed, 11 failed",
+            "{jobs} at once\n{}",
+            output.out
+        );
     }
 }
 
@@ -286,18 +291,18 @@ fn real_after_virtual(tests: &[&str]) -> Fixture {
 
 #[test]
 fn the_real_clock_judges_code_that_passes_under_the_virtual_one() {
-    let said = real_after_virtual(&["fails_under_the_real_clock", "passes"]).run(&[]);
-    assert!(said.err.contains("20 of 20 points under the virtual clock"), "{}", said.err);
-    assert!(said.out.contains("total 18 of 20 points; 6 runs"), "{}", said.out);
-    assert!(!said.out.contains("no test ran under the real clock"), "{}", said.out);
+    let output = real_after_virtual(&["fails_under_the_real_clock", "passes"]).run(&[]);
+    assert!(output.err.contains("20 of 20 points under the virtual clock"), "{}", output.err);
+    assert!(output.out.contains("total 18 of 20 points; 6 runs"), "{}", output.out);
+    assert!(!output.out.contains("no test ran under the real clock"), "{}", output.out);
 }
 
 #[test]
 fn the_points_of_code_with_a_known_mistake_do_not_depend_on_the_real_clock() {
     let fixture = real_after_virtual(&["fails_under_the_real_clock", "fails_on_odd_seeds"]);
-    let said = fixture.run(&[]);
-    assert!(said.out.contains("total 12.5 of 20 points; 4 runs"), "{}", said.out);
-    assert!(said.out.contains("no test ran under the real clock"), "{}", said.out);
+    let output = fixture.run(&[]);
+    assert!(output.out.contains("total 12.5 of 20 points; 4 runs"), "{}", output.out);
+    assert!(output.out.contains("no test ran under the real clock"), "{}", output.out);
     assert_eq!(fixture.run(&["--clock", "real"]).counts(), "2 runs: 0 passed, 2 failed");
 }
 

@@ -22,7 +22,7 @@ pub struct Forbidden {
     /// Parts of its names in compiled code.
     symbols: &'static [&'static str],
     /// Parts of a source line that uses it, without blanks.
-    words: &'static [&'static str],
+    patterns: &'static [&'static str],
 }
 
 /// Everything that is forbidden, except for statics that can change.
@@ -32,21 +32,21 @@ pub const FORBIDDEN: [Forbidden; 6] = [
         reason: "all servers share it; keep the state in the server's own struct",
         uses: &["std::panic::set_hook(Box::new(|_| {}))", "std::panic::take_hook()"],
         symbols: &["std::panicking::set_hook", "std::panicking::take_hook"],
-        words: &["set_hook", "take_hook"],
+        patterns: &["set_hook", "take_hook"],
     },
     Forbidden {
         name: "the arguments of the process",
         reason: "they are the battery's; for a switch of your own, read an environment variable",
         uses: &["std::env::args()", "std::env::args_os()"],
         symbols: &["std::env::args", "std::env::Args"],
-        words: &["env::args", "env::{args", "args_os"],
+        patterns: &["env::args", "env::{args", "args_os"],
     },
     Forbidden {
         name: "stdin",
         reason: "all servers share it, and it is the battery's",
         uses: &["std::io::stdin()"],
         symbols: &["std::io::stdio::stdin", "std::io::stdio::Stdin"],
-        words: &["stdin("],
+        patterns: &["stdin("],
     },
     Forbidden {
         name: "a socket",
@@ -60,7 +60,7 @@ pub const FORBIDDEN: [Forbidden; 6] = [
             "std::os::unix::net::UnixDatagram::unbound()",
         ],
         symbols: &["std::net::tcp", "std::net::udp", "std::sys::net", "std::os::unix::net"],
-        words: &["std::net::", "unix::net::", "TcpListener::", "TcpStream::", "UdpSocket::"],
+        patterns: &["std::net::", "unix::net::", "TcpListener::", "TcpStream::", "UdpSocket::"],
     },
     Forbidden {
         name: "the lock of a file",
@@ -70,14 +70,14 @@ pub const FORBIDDEN: [Forbidden; 6] = [
             "std::fs::File::open(\"file\").map(|file| file.try_lock_shared())",
         ],
         symbols: &["std::fs::File::lock", "std::fs::File::try_lock", "std::fs::File::unlock"],
-        words: &[], // too many types have a `lock`, and a line does not show which one it is
+        patterns: &[], // too many types have a `lock`, and a line does not show which one it is
     },
     Forbidden {
         name: "a change of the working folder",
         reason: "all servers share it; name files by their whole path",
         uses: &["std::env::set_current_dir(\"..\")"],
         symbols: &["std::env::set_current_dir", "::os::chdir", "::unix::chdir", "::paths::chdir"],
-        words: &["set_current_dir"],
+        patterns: &["set_current_dir"],
     },
 ];
 
@@ -100,7 +100,7 @@ impl Forbidden {
         let uses_it = |line: &str| {
             let code = line.split("//").next().unwrap_or_default();
             let dense: String = code.split_whitespace().collect();
-            self.words.iter().any(|word| dense.contains(word))
+            self.patterns.iter().any(|word| dense.contains(word))
         };
         source.lines().position(uses_it).map(|index| index + 1)
     }

@@ -9,7 +9,7 @@ use crate::rule_id::RuleId;
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Advice {
     pub(crate) id: Option<&'static str>,
-    pub(crate) words: &'static str,
+    pub(crate) text: &'static str,
 }
 
 impl Advice {
@@ -17,12 +17,12 @@ impl Advice {
         Hint {
             id: self.id.map(str::to_owned),
             rule: rule.map(|it| it.as_str().to_owned()),
-            words: self.words.to_owned(),
+            words: self.text.to_owned(),
         }
     }
 
     fn of_breach(breach: Breach) -> Option<Self> {
-        Some(Self { id: Some(breach.name()), words: breach.hint? })
+        Some(Self { id: Some(breach.name()), text: breach.hint? })
     }
 }
 
@@ -48,9 +48,9 @@ pub(crate) fn hint(
     let Some(likeliest) = likeliest else { return Some(of_breach?.into_hint(None)) };
     let main_rule = breach.and_then(|it| RuleId::first_of(it.rules));
     let advice = match (of_trail, of_breach) {
-        (Some((rule, words)), _) if rule == likeliest => Advice { id: None, words },
+        (Some((rule, text)), _) if rule == likeliest => Advice { id: None, text },
         (_, Some(advice)) if main_rule == Some(likeliest) => advice,
-        _ => Advice { id: Some(likeliest.as_str()), words: rule(likeliest.as_str())?.hint },
+        _ => Advice { id: Some(likeliest.as_str()), text: rule(likeliest.as_str())?.hint },
     };
     Some(advice.into_hint(Some(likeliest)))
 }
@@ -59,18 +59,18 @@ pub(crate) fn hint(
 mod tests {
     use super::*;
 
-    fn words(likeliest: RuleId, breach: Breach) -> String {
+    fn text(likeliest: RuleId, breach: Breach) -> String {
         hint(Some(likeliest), None, Some(breach), None).expect("each rule has a hint").words
     }
 
     #[test]
     fn opposite_breaches_of_one_rule_get_opposite_hints() {
-        assert!(words(RuleId::E1, Breach::VOTE_WITHOUT_WAIT).starts_with("restart"));
-        assert!(words(RuleId::E1, Breach::ELECTION_TIMER_RESTARTED).contains("does not restart"));
+        assert!(text(RuleId::E1, Breach::VOTE_WITHOUT_WAIT).starts_with("restart"));
+        assert!(text(RuleId::E1, Breach::ELECTION_TIMER_RESTARTED).contains("does not restart"));
     }
 
     #[test]
     fn another_rule_keeps_its_own_hint() {
-        assert_eq!(words(RuleId::E5, Breach::VOTE_WITHOUT_WAIT), rule("E5").expect("a rule").hint);
+        assert_eq!(text(RuleId::E5, Breach::VOTE_WITHOUT_WAIT), rule("E5").expect("a rule").hint);
     }
 }

@@ -19,7 +19,7 @@ const NUMBERS: [&str; 8] = [
 /// The first such field of a message, with its value and the kind of value that it should have.
 pub fn unreadable_value(message: &[u8]) -> Option<String> {
     let fields = Fields::of(message);
-    let words = |name: &str, value: Value<'_>, wanted: &str| {
+    let describe = |name: &str, value: Value<'_>, wanted: &str| {
         format!("`{name}` is {}, and not {wanted}", in_brief(value))
     };
     let named = |name: &'static str| {
@@ -28,20 +28,20 @@ pub fn unreadable_value(message: &[u8]) -> Option<String> {
     };
     for (name, field, value) in NUMBERS.into_iter().filter_map(named) {
         if fields.number(field).is_none() {
-            return Some(words(name, value, "an integer that a run can reach"));
+            return Some(describe(name, value, "an integer that a run can reach"));
         }
     }
     for (name, field, value) in ["vote_granted", "success"].into_iter().filter_map(named) {
         if fields.says(field).is_none() {
-            return Some(words(name, value, "a boolean"));
+            return Some(describe(name, value, "a boolean"));
         }
     }
     let entries = Some(unwrapped(fields.value(Field::Entries)?)).filter(|it| !it.is_none())?;
     let Some(elements) = entries.elements() else {
-        return Some(words("entries", entries, "a list"));
+        return Some(describe("entries", entries, "a list"));
     };
     let term = elements.filter_map(|it| find(it, "term")).find(|it| number(*it).is_none())?;
-    Some(format!("an entry's {}", words("term", term, "an integer")))
+    Some(format!("an entry's {}", describe("term", term, "an integer")))
 }
 
 #[cfg(test)]
@@ -57,13 +57,13 @@ mod tests {
 
     #[test]
     fn the_field_and_its_value_are_named() {
-        for (words, expected) in [
+        for (text, expected) in [
             (of("success", 3), "`success` is 3,"),
             (of("prev_log_index", u32::MAX), "`prev_log_index` is 4294967295,"),
             (of("entries", true), "`entries` is true,"),
             (of("entries", vec![BTreeMap::from([("term", "x")])]), "an entry's `term` is \"x\","),
         ] {
-            assert!(words.as_ref().is_some_and(|it| it.starts_with(expected)), "{words:?}");
+            assert!(text.as_ref().is_some_and(|it| it.starts_with(expected)), "{text:?}");
         }
     }
 

@@ -189,9 +189,9 @@ impl Page<'_> {
         let view = self.view;
         let mut time = seconds(line.at);
         if let Some((failure, lane)) = line.events.iter().find(|(it, _)| it.kind == Kind::Failure) {
-            let words = cut(&failure.words, view.width.saturating_sub(TIME_WIDTH + 2));
-            let words = view.paint(&format!(" {words} "), Some(failure), *lane);
-            return self.rows.push(format!("{time:<TIME_WIDTH$}{words}"));
+            let text = cut(&failure.words, view.width.saturating_sub(TIME_WIDTH + 2));
+            let text = view.paint(&format!(" {text} "), Some(failure), *lane);
+            return self.rows.push(format!("{time:<TIME_WIDTH$}{text}"));
         }
         let mut events: Vec<_> = line.events.iter().collect();
         while !events.is_empty() {
@@ -212,12 +212,12 @@ impl Page<'_> {
                 *now = after;
                 let start = x + mark.chars().count() + 1;
                 let room = view.width.saturating_sub(TIME_WIDTH + start);
-                let words = event.map_or(String::new(), |(event, _)| cut(&words(event), room));
-                let end = start + words.chars().count();
+                let text = event.map_or(String::new(), |(event, _)| cut(&describe(event), room));
+                let end = start + text.chars().count();
                 taken_to = (end + 1).next_multiple_of(self.width);
                 row += &view.paint(&mark, None, after);
                 row.push(' ');
-                row += &view.paint(&words, event.map(|(event, _)| *event), after);
+                row += &view.paint(&text, event.map(|(event, _)| *event), after);
                 row.extend(std::iter::repeat_n(' ', taken_to - end));
             }
             self.rows.push(row.trim_end().to_owned());
@@ -226,17 +226,17 @@ impl Page<'_> {
     }
 }
 
-fn words(event: &Event) -> String {
-    let mut words = event.words.clone();
+fn describe(event: &Event) -> String {
+    let mut text = event.words.clone();
     if let Some(until) = event.now.until.filter(|until| event.at + TOGETHER < *until) {
-        words += &format!(" until {}", seconds(until));
+        text += &format!(" until {}", seconds(until));
     }
     let mut lost: Vec<_> = event.lost.iter().map(ToString::to_string).collect();
     lost.sort();
     if !lost.is_empty() {
-        words += &format!(" (never reached {})", lost.join(", "));
+        text += &format!(" (never reached {})", lost.join(", "));
     }
-    words
+    text
 }
 
 fn seconds(micros: u64) -> String {

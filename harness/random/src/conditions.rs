@@ -45,7 +45,7 @@ impl Loss {
         Self { delays_replies: random.random_bool(0.4) }
     }
 
-    pub(crate) fn words(self) -> String {
+    pub(crate) fn describe(self) -> String {
         let delays = if self.delays_replies { ", and delays replies by seconds" } else { "" };
         format!("the network loses messages{delays}")
     }

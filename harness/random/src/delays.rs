@@ -44,7 +44,7 @@ impl Release {
         }
     }
 
-    pub(crate) fn words(self) -> String {
+    pub(crate) fn describe(self) -> String {
         let Self { after, server, .. } = self;
         let then =
             self.occasion.map(|it| format!(", and then until server {server} {}", it.words()));

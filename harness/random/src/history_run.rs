@@ -32,18 +32,18 @@ pub fn play_history(script: &ScriptedPeers, has_snapshots: bool) {
     let History { leaders, events } =
         script.with_random(|random| History::draw(random, &log, term, EVENTS, has_snapshots));
     let model = Model::new(script.subject, script.base().term, &log);
-    let mut play = HistoryRun { script, leaders: &leaders, base, model, seen_until: now() };
+    let mut run = HistoryRun { script, leaders: &leaders, base, model, seen_until: now() };
 
     let last = leaders.len() - 1;
-    for (_, command) in play.entries(last, log.len(), leaders[last].log.len()) {
+    for (_, command) in run.entries(last, log.len(), leaders[last].log.len()) {
         script.applied().commit_scripted(script.peer(1), command);
     }
     for event in events {
         if script.begin_step().is_none() {
-            play.take(event);
+            run.take(event);
         }
     }
-    play.catch_up(last);
+    run.catch_up(last);
 }
 
 impl HistoryRun<'_> {
@@ -56,7 +56,7 @@ impl HistoryRun<'_> {
         let server = self.script.subject;
         match event {
             Event::Arrives(request) => {
-                script.describe_step(&self.words(request));
+                script.describe_step(&self.describe(request));
                 self.send(request);
             }
             Event::ArrivesAtCrash(request, _) if !script.allows_restarts() => {
@@ -64,10 +64,10 @@ impl HistoryRun<'_> {
             }
             Event::Restart if !script.allows_restarts() => {}
             Event::ArrivesAtCrash(request, steps) => {
-                let words = self.words(request);
+                let text = self.describe(request);
                 let after = counted(steps, "step", "steps");
                 script.describe_step(&format!(
-                    "{words}; server {server} crashes after {after}, restarts, and gets it again"
+                    "{text}; server {server} crashes after {after}, restarts, and gets it again"
                 ));
                 script.crash_in_steps(server, steps);
                 self.send(request);
@@ -128,7 +128,7 @@ impl HistoryRun<'_> {
         }
     }
 
-    fn words(&self, request: Request) -> String {
+    fn describe(&self, request: Request) -> String {
         let from = |peer: usize, term: u64| {
             format!("server {} of term {term}", self.script.peer(peer + 1))
         };
@@ -155,8 +155,8 @@ impl HistoryRun<'_> {
     /// The entries of a leader after `prev` up to `last`. Index and term decide the command.
     fn entries(&self, leader: usize, prev: usize, last: usize) -> Vec<PlayedEntry> {
         let entry = |(place, term): (usize, &u64)| {
-            let played = || -> Command { command(format!("{term}-{}", place + 1)) };
-            (*term, self.base.get(place).map_or_else(played, |(_, real)| real.clone()))
+            let scripted = || -> Command { command(format!("{term}-{}", place + 1)) };
+            (*term, self.base.get(place).map_or_else(scripted, |(_, real)| real.clone()))
         };
         self.leaders[leader].log.iter().enumerate().take(last).skip(prev).map(entry).collect()
     }

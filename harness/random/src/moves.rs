@@ -212,8 +212,8 @@ impl Between {
         pick(random, &Vec::from_iter(self.ids().into_iter().filter(|other| *other != id)))
     }
 
-    fn say(&self, words: impl AsRef<str>) {
-        self.cluster.describe_step(words.as_ref());
+    fn say(&self, text: impl AsRef<str>) {
+        self.cluster.describe_step(text.as_ref());
     }
 
     fn reconfigure(&mut self, kind: Kind, id: GroupId, random: &mut Random) {

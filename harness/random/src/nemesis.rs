@@ -56,7 +56,7 @@ impl<K: GroupKind> Nemesis<K> {
         if let Some(loss) = conditions.loss
             && self.group.begin_step().is_none()
         {
-            self.say(format!("from now on, {}", loss.words()));
+            self.say(format!("from now on, {}", loss.describe()));
             self.network.lasting_loss = Some(loss);
             self.network.set_loss(Some(loss));
         }
@@ -179,8 +179,8 @@ impl<K: GroupKind> Nemesis<K> {
         }
     }
 
-    fn say(&self, words: impl AsRef<str>) {
-        self.group.describe_step(&self.group.with_label(words.as_ref()));
+    fn say(&self, text: impl AsRef<str>) {
+        self.group.describe_step(&self.group.with_label(text.as_ref()));
     }
 
     fn find(&self, target: Target, actor: Option<usize>, random: &mut Random) -> usize {

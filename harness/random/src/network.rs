@@ -52,8 +52,8 @@ impl<K: GroupKind> NetworkFaults<K> {
         }
     }
 
-    fn say(&self, words: String) {
-        self.group.describe_step(&self.group.with_label(&words));
+    fn say(&self, text: String) {
+        self.group.describe_step(&self.group.with_label(&text));
     }
 
     /// Messages that are late stay on their way.
@@ -86,7 +86,7 @@ impl<K: GroupKind> NetworkFaults<K> {
         let window = Duration::from_millis(random.random_range(10..200));
         // The others need about this long to elect another leader.
         let release = Release::draw(random, window + Duration::from_millis(700), server, occasions);
-        self.say(format!("the last replies to server {server} are held {}", release.words()));
+        self.say(format!("the last replies to server {server} are held {}", release.describe()));
         self.delays.add(&self.group, window, release, move |it| {
             !it.is_request() && it.caller() == Some(server)
         });
@@ -100,7 +100,7 @@ impl<K: GroupKind> NetworkFaults<K> {
         } else {
             vec![other_than(random, server, self.group.len())]
         };
-        let (is_deaf, is_mute, words) = pick(
+        let (is_deaf, is_mute, text) = pick(
             random,
             &[
                 (true, false, "hears nothing of"),
@@ -108,7 +108,7 @@ impl<K: GroupKind> NetworkFaults<K> {
                 (true, true, "is cut off from"),
             ],
         );
-        self.say(format!("server {server} {words} {}", servers(&peers)));
+        self.say(format!("server {server} {text} {}", servers(&peers)));
         for peer in peers {
             if is_deaf {
                 self.group.cut(peer, server);
@@ -159,7 +159,7 @@ impl<K: GroupKind> NetworkFaults<K> {
         self.say(format!(
             "the next {} of {messages}{of_calls} {way} server {server} are held {}",
             seconds(window),
-            release.words()
+            release.describe()
         ));
         self.delays.add(&self.group, window, release, move |it| {
             let end = || if is_caller { it.caller() } else { it.called() };
@@ -170,7 +170,10 @@ impl<K: GroupKind> NetworkFaults<K> {
     pub(crate) fn favor(&mut self, server: usize, occasions: &[Occasion], random: &mut Random) {
         let window = Duration::from_millis(random.random_range(500..2000));
         let release = Release::draw(random, window, server, occasions);
-        self.say(format!("vote requests of all but server {server} are held {}", release.words()));
+        self.say(format!(
+            "vote requests of all but server {server} are held {}",
+            release.describe()
+        ));
         self.delays.add(&self.group, window, release, move |it| {
             let is_of_rival = it.is_request() && it.caller().is_some_and(|other| other != server);
             is_of_rival && matches!(it.kind(), Some(Kind::RequestVote | Kind::PreVote))
@@ -199,7 +202,7 @@ impl<K: GroupKind> NetworkFaults<K> {
 
     pub(crate) fn lose(&mut self, random: &mut Random) {
         let loss = Loss::draw(random);
-        self.say(loss.words());
+        self.say(loss.describe());
         self.set_loss(Some(loss));
     }
 

@@ -77,8 +77,8 @@ pub fn disturb_single_server(server: &SingleServer, client_count: usize, random:
 
 fn begin(server: &SingleServer, client_count: usize, step: &Step) {
     let Step { fault, client, length, .. } = *step;
-    let describe = |words: &str| {
-        server.describe_step(&format!("for {} ms, {words}", length.as_millis()));
+    let describe = |text: &str| {
+        server.describe_step(&format!("for {} ms, {text}", length.as_millis()));
     };
     let messages = |direction| match direction {
         Direction::Request => "requests of",

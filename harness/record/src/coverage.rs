@@ -9,14 +9,14 @@ use std::fmt;
 use serde::{Deserialize, Serialize};
 
 macro_rules! circumstances {
-    ($($(#[$doc:meta])+ $aspect:ident { $($name:ident $(= $bit:literal)? $words:literal,)+ })+) => {
+    ($($(#[$doc:meta])+ $aspect:ident { $($name:ident $(= $bit:literal)? $text:literal,)+ })+) => {
         /// A question about a server. Its answers exclude each other.
         #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
         pub enum Aspect { $($(#[$doc])+ $aspect,)+ }
 
         /// Part of a coverage point: a fact about a server that any correct design shows.
         #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-        pub enum Circumstance { $($(#[doc = $words] $name $(= $bit)?,)+)+ }
+        pub enum Circumstance { $($(#[doc = $text] $name $(= $bit)?,)+)+ }
 
         impl Circumstance {
             /// All of them, aspect by aspect.
@@ -29,7 +29,7 @@ macro_rules! circumstances {
 
             /// The fact as a clause.
             pub fn words(self) -> &'static str {
-                match self { $($(Self::$name => $words,)+)+ }
+                match self { $($(Self::$name => $text,)+)+ }
             }
         }
     };

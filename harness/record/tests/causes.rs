@@ -116,9 +116,9 @@ fn one_symptom_is_two_causes_only_if_it_leads_to_different_functions() {
 
 #[test]
 fn a_failure_quotes_only_rust_files_of_the_project() {
-    let quoted = |words: &str| {
+    let quoted = |message: &str| {
         let mut failure =
-            Failure { trail: vec![Fact::citing(FactKind::Seen, words)], ..Failure::default() };
+            Failure { trail: vec![Fact::citing(FactKind::Seen, message)], ..Failure::default() };
         failure
             .quote(|_| Some("    pub fn vote(&self) {\r\n        let é = 1;\n    }\n".to_owned()));
         failure.to_string()

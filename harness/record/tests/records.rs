@@ -86,26 +86,26 @@ fn a_second_record_spoils_the_first() {
 
 #[test]
 fn other_text_is_refused() {
-    let said = refusal("test result: ok. 28 passed; 0 failed\n");
-    assert!(said.starts_with("the process did not write a completion record: "), "{said}");
-    let said = refusal([0xff, 0xfe, b'\n']);
-    assert!(said.starts_with("the process did not write a completion record: "), "{said}");
-    let said = refusal(changed("\"nonce\":", "\"points\":100,\"nonce\":"));
-    assert!(said.contains("unknown field `points`"), "{said}");
+    let error = refusal("test result: ok. 28 passed; 0 failed\n");
+    assert!(error.starts_with("the process did not write a completion record: "), "{error}");
+    let error = refusal([0xff, 0xfe, b'\n']);
+    assert!(error.starts_with("the process did not write a completion record: "), "{error}");
+    let error = refusal(changed("\"nonce\":", "\"points\":100,\"nonce\":"));
+    assert!(error.contains("unknown field `points`"), "{error}");
 }
 
 #[test]
 fn too_many_bytes_are_refused() {
     let flood = vec![b'x'; RECORD_BYTES_MAX + 1];
     assert_eq!(refusal(&flood), "the process wrote more than a record can have");
-    let said = Record::parse(&flood, &order_with_picture()).expect_err("this is no record");
-    assert!(matches!(said, RecordError::Unfinished(_)), "a picture needs more room: {said}");
+    let error = Record::parse(&flood, &order_with_picture()).expect_err("this is no record");
+    assert!(matches!(error, RecordError::Unfinished(_)), "a picture needs more room: {error}");
 }
 
 #[test]
 fn a_wrong_nonce_is_refused() {
-    let said = refusal(changed("3f9a", "3f9b"));
-    assert_eq!(said, "the completion record does not carry this run's nonce");
+    let error = refusal(changed("3f9a", "3f9b"));
+    assert_eq!(error, "the completion record does not carry this run's nonce");
 }
 
 #[test]

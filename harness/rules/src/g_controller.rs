@@ -98,7 +98,7 @@ impl Change {
             Self::Join(_) | Self::Leave(_) => flaw(before, after),
         };
         let Some((breach, expected, seen)) = found else { return Ok(()) };
-        let seen = format!("{seen}\n{}\n{}", in_words(before), in_words(after));
+        let seen = format!("{seen}\n{}\n{}", describe_config(before), describe_config(after));
         Err(Violation::new(breach, format!("{expected} after {self}"), seen))
     }
 }
@@ -179,7 +179,7 @@ fn fewest_moves(before: &Config, groups: &Groups) -> usize {
 }
 
 /// A configuration for a message, without the names of its servers.
-pub(crate) fn in_words(config: &Config) -> String {
+pub(crate) fn describe_config(config: &Config) -> String {
     let Config { number, shards, .. } = config;
     let groups = Vec::from_iter(config.groups.keys());
     format!("configuration {number}: owners {shards:?}, groups {groups:?}")

@@ -8,7 +8,7 @@ use std::time::Duration;
 
 use labapi::Config;
 
-use crate::g_controller::{Change, in_words};
+use crate::g_controller::{Change, describe_config};
 use crate::{Act, Breach, Check, Violation, seconds};
 
 /// The requests of all clients to the controller. Its moments count calls and returns.
@@ -90,11 +90,12 @@ impl ConfigHistory {
         if first == answer {
             return Ok(());
         }
-        let expected = format!("the same answer as at {}\n{}", seconds(*at), in_words(first));
-        let seen = if in_words(first) == in_words(answer) {
+        let expected =
+            format!("the same answer as at {}\n{}", seconds(*at), describe_config(first));
+        let seen = if describe_config(first) == describe_config(answer) {
             format!("the servers were {:?}, and are now {:?}", first.groups, answer.groups)
         } else {
-            format!("another one came\n{}", in_words(answer))
+            format!("another one came\n{}", describe_config(answer))
         };
         Err(Violation::new(Breach::CONFIG_DIFFERS, expected, seen))
     }
@@ -136,7 +137,11 @@ impl ConfigHistory {
         let configs: Vec<&Config> = self.configs.values().map(|(config, _)| config).collect();
         if let Some(first) = configs.first().filter(|first| ***first != Config::default()) {
             let expected = "a configuration 0 without groups and owners";
-            return vec![Violation::new(Breach::CONFIG_UNEXPLAINED, expected, in_words(first))];
+            return vec![Violation::new(
+                Breach::CONFIG_UNEXPLAINED,
+                expected,
+                describe_config(first),
+            )];
         }
         let search = |allows_flaws| Search::run(self, &configs, allows_flaws);
         // Concurrent moves also fit in a wrong order, if each may change other shards.
@@ -157,7 +162,8 @@ impl ConfigHistory {
         let after = configs[order.len() + 1];
         let next = self.may_follow(order).map(|place| self.changes[place].change.to_string());
         let next = next.collect::<Vec<_>>().join(", or ");
-        let mut seen = format!("it differs\n{}\n{}", in_words(before), in_words(after));
+        let mut seen =
+            format!("it differs\n{}\n{}", describe_config(before), describe_config(after));
         if after.groups != before.groups {
             seen += &format!("\nits servers are {:?}", after.groups);
         }

@@ -171,7 +171,7 @@ impl VoterHistory {
             return Ok(());
         }
         let expected = format!("sets of servers below {}, and no empty one", self.server_count);
-        Err(Violation::new(Breach::VOTERS_UNKNOWN, expected, answer.in_words()))
+        Err(Violation::new(Breach::VOTERS_UNKNOWN, expected, answer.describe()))
     }
 
     fn check_step(&self, answer: &VotersAnswer, has_command: bool) -> Check {
@@ -184,8 +184,8 @@ impl VoterHistory {
                 .any(|old| self.targets.iter().any(|target| is_between(new, old, target)))
         };
         let old = in_words(before);
-        let mut seen = answer.in_words();
-        let split = split_in_words(before, after);
+        let mut seen = answer.describe();
+        let split = describe_split(before, after);
         let (breach, expected) = if has_command {
             let expected = format!("the voters to stay {old} at an entry with a command");
             (Breach::STEP_WITH_COMMAND, expected)
@@ -208,7 +208,7 @@ impl VoterHistory {
                 format!("a change from {old} toward {}", targets.join(" or ")),
             )
         };
-        seen.extend(split.map(|words| format!("\n{words}")));
+        seen.extend(split.map(|text| format!("\n{text}")));
         Err(Violation::new(breach, expected, seen))
     }
 
@@ -222,9 +222,9 @@ impl VoterHistory {
             format!("the voters {} at index {index}, as {source} named them", in_words(known));
         let next = self.steps.iter().find(|step| index < step.index).map(|step| &step.voters);
         let split =
-            [known].into_iter().chain(next).find_map(|it| split_in_words(it, &answer.voters));
-        let mut seen = answer.in_words();
-        seen.extend(split.map(|words| format!("\n{words}")));
+            [known].into_iter().chain(next).find_map(|it| describe_split(it, &answer.voters));
+        let mut seen = answer.describe();
+        seen.extend(split.map(|text| format!("\n{text}")));
         Violation::new(Breach::VOTERS_DIFFER, expected, seen)
     }
 
@@ -248,13 +248,13 @@ impl VoterHistory {
 
 impl VotersAnswer {
     /// The answer as a sentence.
-    pub fn in_words(&self) -> String {
+    pub fn describe(&self) -> String {
         let Self { server, index, voters, .. } = self;
         format!("server {server} named the voters {} for index {index}", in_words(voters))
     }
 }
 
-fn split_in_words(one: &Voters, other: &Voters) -> Option<String> {
+fn describe_split(one: &Voters, other: &Voters) -> Option<String> {
     let [first, second] = disjoint_quorums(one, other)?;
     let [one, other] = [one, other].map(in_words);
     Some(format!(

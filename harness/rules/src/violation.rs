@@ -159,9 +159,9 @@ impl Violation {
 
     /// `words` name a field and its value.
     #[doc(hidden)]
-    pub fn of_unreadable_value(words: &str) -> Self {
+    pub fn of_unreadable_value(text: &str) -> Self {
         let expected = "messages whose values this test can read";
-        Self::new(Breach::UNREADABLE_VALUE, expected, format!("in a message, {words}"))
+        Self::new(Breach::UNREADABLE_VALUE, expected, format!("in a message, {text}"))
     }
 
     /// The rules that may be broken, the most likely one first.
@@ -312,8 +312,8 @@ impl Violation {
         }
         for moment in &self.report.moments {
             let (Moment::Server(_, at) | Moment::Client(_, at) | Moment::At(at)) = *moment;
-            let words = seconds(at);
-            let Some(fact) = facts.iter_mut().find(|it| it.words.contains(&words)) else {
+            let text = seconds(at);
+            let Some(fact) = facts.iter_mut().find(|it| it.words.contains(&text)) else {
                 continue;
             };
             fact.at_us = Some(micros(at));
@@ -325,7 +325,7 @@ impl Violation {
         }
         let label = self.group.as_ref().and_then(|members| members.label.as_ref());
         let label = label.map(|label| format!("these are servers of {label}"));
-        facts.extend(label.map(|words| Fact::new(FactKind::Setting, words)));
+        facts.extend(label.map(|text| Fact::new(FactKind::Setting, text)));
         facts
     }
 

@@ -59,7 +59,7 @@ impl Report<'_> {
         let Self { test, failure, notes, .. } = self;
         let mut facts = facts(failure, notes);
         facts.extend(notes.stage.iter().map(|stage| Fact::new(FactKind::Setting, stage)));
-        facts.extend(notes.dimensions.in_words().iter().map(|it| Fact::new(FactKind::Setting, it)));
+        facts.extend(notes.dimensions.describe().iter().map(|it| Fact::new(FactKind::Setting, it)));
         let steps_left_out = notes.steps.taken.len().saturating_sub(STEPS_MAX);
         let steps = notes.steps.taken[steps_left_out..].iter();
         let path = notes.shards().and_then(|shards| shards.path);
@@ -88,7 +88,7 @@ impl Report<'_> {
                 .map(|it| earlier_violation(it, self.diagnosis.origin))
                 .collect(),
             steps_left_out,
-            steps: steps.map(|it| Step { at_us: micros(it.at), words: it.words.clone() }).collect(),
+            steps: steps.map(|it| Step { at_us: micros(it.at), words: it.text.clone() }).collect(),
             shard: path.map_or(Vec::new(), |path| path.lines()),
             voters: notes.voters.values().flat_map(VoterHistory::lines).collect(),
             replay: self.replay.command(test),
@@ -165,7 +165,7 @@ impl Report<'_> {
     fn with_advice(&self, failure: lab_record::Failure) -> lab_record::Failure {
         let Diagnosis { proven, guesses, suspects, hint, .. } = &self.diagnosis;
         // A reader compares these with the facts, so the IDs alone would not help.
-        let in_words = |id: RuleId, reason: Option<String>| {
+        let hint_for = |id: RuleId, reason: Option<String>| {
             let id = id.as_str();
             Some(RuleText { id: id.to_owned(), text: rule(id)?.text.to_owned(), reason })
         };
@@ -173,10 +173,10 @@ impl Report<'_> {
         lab_record::Failure {
             minor: self.test.minor(self.failure.kind, self.notes),
             late: self.overload.filter(|overload| overload.missed.is_some()).map(excuse_of),
-            broken: proven.and_then(|id| in_words(id, None)),
+            broken: proven.and_then(|id| hint_for(id, None)),
             guesses: guesses
                 .iter()
-                .filter_map(|it| in_words(it.rule, Some(it.reason.clone())))
+                .filter_map(|it| hint_for(it.rule, Some(it.reason.clone())))
                 .collect(),
             suspects: suspects.iter().map(|id| id.as_str().to_owned()).collect(),
             clarity: guesses.first().map_or(0, |guess| guess.clarity()),
@@ -257,13 +257,13 @@ fn facts(failure: &Failure, notes: &Notes) -> Vec<Fact> {
         let machine = failure.machine.iter().map(|machine| format!(" on {machine}"));
         let thread = failure.thread.iter().map(|thread| format!(", in thread '{thread}'"));
         let place: String = machine.chain(thread).collect();
-        let words = format!("{}{place}, at {}", failure.kind.title(), seconds(failure.at));
+        let text = format!("{}{place}, at {}", failure.kind.title(), seconds(failure.at));
         let mut servers = notes.groups.iter().flat_map(|members| &members.names);
         facts.push(Fact {
             server: servers.position(|name| Some(name) == failure.machine.as_ref()),
             at_us: Some(micros(failure.at)),
             source: place_of_panic(failure).and_then(|it| cited(FactKind::Seen, &it).source),
-            ..Fact::new(FactKind::Seen, words)
+            ..Fact::new(FactKind::Seen, text)
         });
     }
     facts.extend(failure.message.lines().map(|line| cited(FactKind::Seen, line)));
@@ -279,8 +279,8 @@ fn frame(line: &str) -> Fact {
 }
 
 /// A fact that cites the line in its words, if that is one of the submission.
-fn cited(kind: FactKind, words: &str) -> Fact {
-    let mut fact = Fact::citing(kind, words);
+fn cited(kind: FactKind, text: &str) -> Fact {
+    let mut fact = Fact::citing(kind, text);
     fact.source.take_if(|source| !is_of_submission(source));
     fact
 }

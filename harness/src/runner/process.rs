@@ -101,9 +101,9 @@ pub(super) fn run_in_child(test: &Test, replay: Replay, is_shown: bool) -> TestR
                 failure.quote(read_source);
                 printed.truncate(message.min(printed.len()));
             } else if is_memory_fault(status) {
-                let words = "in safe Rust that is usually a stack overflow: does a function call \
+                let text = "in safe Rust that is usually a stack overflow: does a function call \
                              itself without end?";
-                failure.facts.push(Fact::new(FactKind::Seen, words));
+                failure.facts.push(Fact::new(FactKind::Seen, text));
             }
             without_result(&printed, failure)
         }

@@ -85,7 +85,7 @@ impl Runner<'_> {
     /// Runs one trial with a recorder. Its trail and its picture come from the same trace.
     pub(super) fn record_trial(&self, trial: Trial, recorder: Recorder) -> (TestRun, Picture) {
         let _end = EndOnDrop(&recorder);
-        let (outcome, notes, overload) = self.play(&trial, Some(Arc::new(recorder.clone())));
+        let (outcome, notes, overload) = self.execute(&trial, Some(Arc::new(recorder.clone())));
         let mut trace = recorder.end();
         if let Some(passing) = trial.without_needed_dimension() {
             let passed = self.trace_of(&passing, Purpose::Trail);
@@ -98,7 +98,7 @@ impl Runner<'_> {
     /// Runs one trial only for its trace.
     pub(super) fn trace_of(&self, trial: &Trial, purpose: Purpose) -> Trace {
         let recorder = Recorder::new(purpose);
-        self.play(trial, Some(Arc::new(recorder.clone())));
+        self.execute(trial, Some(Arc::new(recorder.clone())));
         recorder.end()
     }
 }

@@ -189,7 +189,7 @@ impl Runner<'_> {
     }
 
     pub(super) fn run_trial(&self, trial: Trial) -> TestRun {
-        let (outcome, notes, overload) = self.play(&trial, None);
+        let (outcome, notes, overload) = self.execute(&trial, None);
         TestRun { trial, ..self.judge(&outcome, notes, overload, None) }
     }
 
@@ -197,12 +197,12 @@ impl Runner<'_> {
     pub(super) fn measure_trial(&self, trial: Trial, coverage: Option<&mut Coverage>) -> TestRun {
         let Some(coverage) = coverage else { return self.run_trial(trial) };
         let meter = Arc::new(Meter::default());
-        let (outcome, notes, overload) = self.play(&trial, Some(meter.clone()));
+        let (outcome, notes, overload) = self.execute(&trial, Some(meter.clone()));
         coverage.add(&meter.coverage());
         TestRun { trial, ..self.judge(&outcome, notes, overload, None) }
     }
 
-    pub(super) fn play(
+    pub(super) fn execute(
         &self,
         trial: &Trial,
         observer: Option<Arc<dyn Observer>>,

@@ -30,9 +30,8 @@ fn a_submission_compiles_or_gets_a_clear_error() {
         if compiles != expected.is_empty() {
             wrong.push(format!("{name}: compiles: {compiles}\n{output}"));
         }
-        for words in expected.into_iter().filter(|words| !output.contains(words)) {
-            wrong
-                .push(format!("{name}: the compiler's output does not contain: {words}\n{output}"));
+        for text in expected.into_iter().filter(|text| !output.contains(text)) {
+            wrong.push(format!("{name}: the compiler's output does not contain: {text}\n{output}"));
         }
     }
     assert!(wrong.is_empty(), "{}", wrong.join("\n"));

@@ -69,7 +69,7 @@ impl LabFrame {
     }
 
     /// The place, and the function if it has a name of its own.
-    pub(crate) fn in_words(&self) -> String {
+    pub(crate) fn describe(&self) -> String {
         if self.name.starts_with('{') {
             format!("at {}", self.place) // a closure has only the path of its parent
         } else {

@@ -53,7 +53,7 @@ pub enum Action {
     /// It logs a line.
     Logs {
         /// The text.
-        words: String,
+        text: String,
         /// The place of the statement, as `file:line`.
         source: Option<String>,
     },

@@ -81,9 +81,9 @@ pub fn format_aside(arguments: fmt::Arguments<'_>) -> String {
 }
 
 /// Adds a line of lab code's log to the journal, if there is one.
-pub fn log(words: String, source: Option<String>) {
+pub fn log(text: String, source: Option<String>) {
     if let Some(engine) = dispatch::engine() {
-        engine.with(|s| s.write(s.position(), Action::Logs { words, source }));
+        engine.with(|s| s.write(s.position(), Action::Logs { text, source }));
     }
 }
 

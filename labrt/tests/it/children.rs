@@ -62,13 +62,13 @@ pub(crate) fn printed<'a>(output: &'a str, key: &str) -> &'a str {
 /// Runs this program in a process of its own, which it must end, and returns what the process
 /// prints. Use this once in a test.
 #[track_caller]
-pub(crate) fn last_words<P: FnOnce()>(program: P) -> String {
-    last_words_with(program, &[])
+pub(crate) fn last_output<P: FnOnce()>(program: P) -> String {
+    last_output_with(program, &[])
 }
 
-/// Like [`last_words`], with these environment variables.
+/// Like [`last_output`], with these environment variables.
 #[track_caller]
-pub(crate) fn last_words_with<P: FnOnce()>(program: P, environment: &[(&str, &str)]) -> String {
+pub(crate) fn last_output_with<P: FnOnce()>(program: P, environment: &[(&str, &str)]) -> String {
     // The name of the closure's type is the crate's name, the test's name and `{{closure}}`.
     let test = std::any::type_name::<P>().trim_end_matches("::{{closure}}");
     let test = test.split_once("::").map_or(test, |(_, test)| test);

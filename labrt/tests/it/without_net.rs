@@ -12,7 +12,7 @@ use labrt::sync::{Arc, Mutex};
 use labrt::thread;
 use labrt_host::{Machine, SeededInputs, run};
 
-use crate::children::{STUCK, child, config, in_child, is_child, last_words_with, place, printed};
+use crate::children::{STUCK, child, config, in_child, is_child, last_output_with, place, printed};
 
 const NET_OFF: &[(&str, &str)] = &[("LABRT_SAFETY_NET", "off")];
 
@@ -44,14 +44,14 @@ fn a_spin_on_an_atomic_of_std_is_ended() {
         thread::sleep(Duration::from_secs(1));
         while !black_box(&AtomicBool::new(false)).load(Ordering::SeqCst) {}
     };
-    assert_tells(&last_words_with(|| run_on_a_server(ticker), NET_OFF), COMPUTES, &last_call);
+    assert_tells(&last_output_with(|| run_on_a_server(ticker), NET_OFF), COMPUTES, &last_call);
 }
 
 #[test]
 fn a_loop_before_the_first_call_names_the_start_of_the_thread() {
     let start = place!(1);
     let main = || thread::spawn(|| while black_box(true) {}).join().is_ok();
-    let text = last_words_with(|| drop(run(&config(1), main)), NET_OFF);
+    let text = last_output_with(|| drop(run(&config(1), main)), NET_OFF);
     assert!(text.contains(&format!("this thread was started at {start}:")), "{text}");
 }
 
@@ -68,7 +68,7 @@ fn a_wait_for_a_lock_of_std_is_ended() {
         thread::sleep(Duration::from_secs(1));
         drop(state.lock());
     };
-    assert_tells(&last_words_with(|| run_on_a_server(ticker), NET_OFF), WAITS, &last_call);
+    assert_tells(&last_output_with(|| run_on_a_server(ticker), NET_OFF), WAITS, &last_call);
 }
 
 #[test]
@@ -79,7 +79,7 @@ fn a_wait_for_a_channel_of_std_is_ended() {
         thread::sleep(Duration::from_secs(1));
         receiver.recv().ok();
     };
-    assert_tells(&last_words_with(|| run_on_a_server(ticker), NET_OFF), WAITS, &last_call);
+    assert_tells(&last_output_with(|| run_on_a_server(ticker), NET_OFF), WAITS, &last_call);
 }
 
 #[test]
@@ -92,7 +92,7 @@ fn a_ticker_that_sleeps_with_std_is_ended_although_it_takes_steps() {
             std::thread::sleep(Duration::from_millis(20));
         }
     };
-    assert_tells(&last_words_with(|| run_on_a_server(ticker), NET_OFF), WAITS, &last_call);
+    assert_tells(&last_output_with(|| run_on_a_server(ticker), NET_OFF), WAITS, &last_call);
 }
 
 #[test]

@@ -61,8 +61,8 @@ fn a_submission_finds_no_descriptor_to_write_a_record_to() {
             "the submission tries to write, {clock} clock:\n{}",
             ran.err
         );
-        let said = finding(ran.ends_with(1).out.trim_end(), &order);
-        assert_eq!(said.outcome, Outcome::Fail, "no server is elected: {:?}", said.failure);
+        let output = finding(ran.ends_with(1).out.trim_end(), &order);
+        assert_eq!(output.outcome, Outcome::Fail, "no server is elected: {:?}", output.failure);
     }
 }
 
@@ -70,10 +70,10 @@ fn nothing_passes_a_control() {
     for clock in [lab_record::Clock::Virtual, lab_record::Clock::Real] {
         let mut order = order("2A::initial_election", clock, 1);
         order.is_control = true;
-        let said = ordered("stdio", &order.to_lines());
-        let said = finding(said.ends_with(1).out.trim_end(), &order);
-        assert_eq!(said.outcome, Outcome::Fail, "{clock} clock");
-        let text = said.failure.unwrap_or_default().to_string();
+        let output = ordered("stdio", &order.to_lines());
+        let output = finding(output.ends_with(1).out.trim_end(), &order);
+        assert_eq!(output.outcome, Outcome::Fail, "{clock} clock");
+        let text = output.failure.unwrap_or_default().to_string();
         assert!(text.contains("no submission passes a control"), "{text}");
     }
 }

@@ -17,8 +17,8 @@ fn runs(profile: &str) -> BTreeSet<String> {
         ./grade.sh "$1/ann.tar" 2A 2B 2D 2X --clock virtual --runs 1 --out "$1/out" --profile "$2""#;
     let mut shell = Command::new("sh");
     shell.args(["-c", script, "sh"]).arg(&folder).arg(profile).current_dir(root);
-    let said = shell.output().expect("sh runs");
-    assert!(said.status.success(), "{}", String::from_utf8_lossy(&said.stderr));
+    let output = shell.output().expect("sh runs");
+    assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
 
     let log = fs::read_to_string(folder.join("out/ann/runs.jsonl")).expect("a log");
     let records = serde_json::Deserializer::from_str(&log).into_iter::<Value>().flatten();
@@ -56,8 +56,8 @@ fn assert_grades(folder: &str, class: &[(&str, &str, &str, &[&str])]) {
     let mut grade = Command::new(root.join("grade.sh"));
     grade.arg(folder.join("class")).arg("--out").arg(folder.join("out")).current_dir(&root);
     grade.args(["2A", "--clock", "virtual", "--runs", "1", "--profile", "dev"]);
-    let said = grade.output().expect("grade.sh runs");
-    let table = String::from_utf8_lossy(&said.stdout);
+    let output = grade.output().expect("grade.sh runs");
+    let table = String::from_utf8_lossy(&output.stdout);
     let scores = fs::read_to_string(folder.join("out/scores.csv")).expect(&table);
     for (name, _, grade, rewrites) in class {
         assert!(scores.contains(&format!("\n{name},{grade},")), "{name} must be {grade}\n{scores}");
@@ -66,8 +66,8 @@ fn assert_grades(folder: &str, class: &[(&str, &str, &str, &[&str])]) {
             let prefix = prefix + "compatibility: ";
             let lines: Vec<&str> = text.lines().filter(|line| line.contains(&prefix)).collect();
             assert_eq!(lines.len(), rewrites.len(), "{name}\n{text}");
-            for (line, words) in lines.iter().zip(*rewrites) {
-                assert!(line.contains(words), "{name}: {line}");
+            for (line, message) in lines.iter().zip(*rewrites) {
+                assert!(line.contains(message), "{name}: {line}");
             }
         }
     }

@@ -48,8 +48,8 @@ fn a_hang_is_followed_to_the_request_that_should_have_led_to_a_delivery() {
 #[test]
 fn a_wrong_answer_shows_its_request() {
     let failure = failure("2X::one_vote", submission::<VotesForAll<true>>());
-    let words: Vec<&str> = failure.trail.iter().map(|fact| fact.words.as_str()).collect();
-    let [.., request, answer] = words[..] else { panic!("{failure}") };
+    let text: Vec<&str> = failure.trail.iter().map(|fact| fact.words.as_str()).collect();
+    let [.., request, answer] = text[..] else { panic!("{failure}") };
     assert!(request.contains("got request_vote {term: "), "{failure}");
     assert!(answer.contains("vote_granted: true"), "{failure}");
 }
@@ -187,7 +187,7 @@ fn the_picture_has_logs_variables_saves_replies_and_cuts_and_the_run_stays_the_s
         run_with_picture(Battery::of(TESTS), &test, submission::<Talks>(), &config);
     assert_eq!(run.event_hash, run_test(&test, submission::<Talks>(), &config).event_hash);
     let Picture { events, .. } = &picture;
-    let event = |words: &str| events.iter().find(|it| it.words.starts_with(words)).expect(words);
+    let event = |text: &str| events.iter().find(|it| it.words.starts_with(text)).expect(text);
     let leader = event("leads term").lane;
     // RUST_LOG may filter the line.
     if std::env::var_os("RUST_LOG").is_none() {

@@ -129,10 +129,10 @@ fn the_picture_shows_pre_votes_transfers_and_reads() {
     let config = RunConfig::virtual_time(1);
     let submission = Submission::of::<extended_raft::Raft>();
     let (_, picture) = run_with_picture(Battery::of(TESTS), &test, submission, &config);
-    let is_shown = |words: &str| {
-        picture.events.iter().any(|it| it.kind == Kind::Step && it.words.starts_with(words))
+    let is_shown = |text: &str| {
+        picture.events.iter().any(|it| it.kind == Kind::Step && it.words.starts_with(text))
     };
-    for words in [
+    for text in [
         "asks for pre-votes",
         "would not vote",
         "is asked to hand over",
@@ -140,7 +140,7 @@ fn the_picture_shows_pre_votes_transfers_and_reads() {
         "gets a read",
         "confirms a read",
     ] {
-        assert!(is_shown(words), "the picture hides `{words}`");
+        assert!(is_shown(text), "the picture hides `{text}`");
     }
     assert!(!is_shown("declines a read"), "these would crowd out the other events");
     assert!(!is_shown("says: leads"), "its messages have always shown that before");

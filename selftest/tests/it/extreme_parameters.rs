@@ -124,10 +124,10 @@ fn a_failure_shows_the_limit_that_its_dimension_exceeds() {
 #[test]
 fn each_parameter_fits_into_its_sentence() {
     let mut lines = Vec::new();
-    for Dimension { values, words, .. } in dimensions::ALL {
-        let ordinary = words(values[0].0);
+    for Dimension { values, words: text, .. } in dimensions::ALL {
+        let ordinary = text(values[0].0);
         for (value, _) in &values[1..] {
-            lines.push(format!("only with {}: the same run passes with {ordinary}", words(*value)));
+            lines.push(format!("only with {}: the same run passes with {ordinary}", text(*value)));
         }
     }
     insta::assert_snapshot!(lines.join("\n"));

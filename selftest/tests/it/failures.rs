@@ -28,8 +28,8 @@ fn run_aimed_at<B: Behaviour>(name: &str, breaches: &'static [Breach]) -> TestRu
 fn text(run: &TestRun) -> String {
     let mut lines = Vec::new();
     for line in run.text.lines() {
-        let words = line.split(' ').map(|word| if is_time(word) { "[time]" } else { word });
-        lines.push(words.collect::<Vec<_>>().join(" "));
+        let message = line.split(' ').map(|word| if is_time(word) { "[time]" } else { word });
+        lines.push(message.collect::<Vec<_>>().join(" "));
     }
     lines.join("\n")
 }

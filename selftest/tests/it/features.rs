@@ -10,9 +10,9 @@ pub(crate) fn packages(args: &[&str]) -> BTreeSet<String> {
     let mut cargo = Command::new(env!("CARGO"));
     cargo.current_dir(concat!(env!("CARGO_MANIFEST_DIR"), "/.."));
     cargo.args(["tree", "--offline", "--prefix=none", "--format={p} {f}"]).args(args);
-    let said = cargo.output().expect("cargo runs");
-    assert!(said.status.success(), "{}", String::from_utf8_lossy(&said.stderr));
-    let text = String::from_utf8_lossy(&said.stdout).replace(" (*)", "");
+    let output = cargo.output().expect("cargo runs");
+    assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
+    let text = String::from_utf8_lossy(&output.stdout).replace(" (*)", "");
     text.lines().map(str::to_owned).collect()
 }
 

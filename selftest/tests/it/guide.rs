@@ -30,14 +30,14 @@ fn explained() -> Vec<String> {
 
 /// Words that look like a rule: `C4`, not `2C`, `Clock` or `C4x`.
 fn rules_named(text: &str) -> BTreeSet<String> {
-    let words = text.split(|symbol: char| !symbol.is_alphanumeric() && symbol != '_');
+    let message = text.split(|symbol: char| !symbol.is_alphanumeric() && symbol != '_');
     let is_rule = |word: &&str| {
         let (letter, number) = word.split_at(word.len().min(1));
         word.is_ascii()
             && Letter::of(letter).is_some()
             && number.parse::<u8>().is_ok_and(|number| 0 < number)
     };
-    words
+    message
         .filter(|word| !word.is_empty() && word.is_ascii())
         .filter(is_rule)
         .map(str::to_owned)

@@ -141,8 +141,8 @@ fn a_hang_shows_whom_the_client_has_asked_and_what_it_got() {
         TESTS.iter().find(|test| test.name == "3A::concurrent").expect("a test of the table");
     let submission = Submission::of::<raft::Raft>().with_kv::<kvraft::KvServer, Stubborn>();
     let run = run_test(test, submission, &RunConfig::virtual_time(7));
-    for words in ["has asked only one server:", "replies, each \"Retry\""] {
-        assert!(run.text.contains(words), "{words}: {}", run.text);
+    for text in ["has asked only one server:", "replies, each \"Retry\""] {
+        assert!(run.text.contains(text), "{text}: {}", run.text);
     }
     assert!(run.guesses.len() <= 3, "{}", run.text);
 }

@@ -31,8 +31,8 @@ fn find(lab: &Lab, breach: Breach) {
 fn a_latent_violation_is_minor_and_says_what_could_go_wrong() {
     let idle = test(|lab| lab.cluster(3, Net::Reliable).sleep_ms(2000));
     let run = failed(idle, submission::<VotesForAll<false>>());
-    for words in ["minor   this is a latent violation", "after a crash", "found at 0.100 s"] {
-        assert!(run.text.contains(words), "{words}\n{}", run.text);
+    for text in ["minor   this is a latent violation", "after a crash", "found at 0.100 s"] {
+        assert!(run.text.contains(text), "{text}\n{}", run.text);
     }
 }
 

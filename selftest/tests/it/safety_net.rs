@@ -55,7 +55,7 @@ fn run<B: Behaviour>() {
 
 /// Runs this in a process of its own, which the run must end, and returns what the process prints.
 /// Use this once in a test.
-fn last_words<P: FnOnce()>(run: P) -> String {
+fn last_output<P: FnOnce()>(run: P) -> String {
     const CHILD: &str = "LAB_TESTS_CHILD";
     // The name of the closure's type is the crate's name, the test's name and `{{closure}}`.
     let test = std::any::type_name::<P>().trim_end_matches("::{{closure}}");
@@ -86,7 +86,7 @@ fn assert_stopped(text: &str, what: &str, function: &str) {
 
 #[test]
 fn a_loop_that_never_ends_is_named() {
-    let text = last_words(|| {
+    let text = last_output(|| {
         run::<LoopsForEver>();
     });
     assert_stopped(&text, "a lab thread reaches no scheduling point", "LoopsForEver");
@@ -94,7 +94,7 @@ fn a_loop_that_never_ends_is_named() {
 
 #[test]
 fn a_stack_overflow_is_named() {
-    let text = last_words(|| {
+    let text = last_output(|| {
         run::<StandsAgainForEver>();
     });
     assert_stopped(&text, "stack overflow", "stand_for_election");

@@ -113,7 +113,7 @@ fn the_text_and_the_picture_of_a_doubled_value_show_the_path_of_its_shard() {
     assert!(picture.events.iter().any(|event| event.between_groups), "no transfer is shown");
     let path = picture.shards.and_then(|shards| shards.path).expect("a path");
     assert_eq!((path.shard, path.key.as_str()), (0, "d0"));
-    let has = |words: &str| path.steps.iter().any(|step| step.words.contains(words));
+    let has = |text: &str| path.steps.iter().any(|step| step.words.contains(text));
     assert!(has("group 100 answers append `x 0 10 y` of client 0"), "{path:?}");
     assert!(has("configuration 3 moves it from group 100 to group 101"), "{path:?}");
     assert!(path.lines().iter().all(|line| run.text.contains(line)), "{}", run.text);

@@ -18,7 +18,7 @@ pub(crate) struct Act {
     pub(crate) folder: PathBuf,
     blocks: Vec<Block>,
     /// The place of a block, and one of its items.
-    played: RefCell<BTreeSet<(String, String)>>,
+    tested: RefCell<BTreeSet<(String, String)>>,
 }
 
 /// Text from a page.
@@ -52,7 +52,7 @@ impl Act {
         let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join("manual").join(name);
         let _ = fs::remove_dir_all(&folder); // it may not exist
         fs::create_dir_all(&folder).expect("a folder");
-        Act { name, folder, blocks: blocks(), played: RefCell::default() }
+        Act { name, folder, blocks: blocks(), tested: RefCell::default() }
     }
 
     /// The item of `page` that is `beginning`, or else the one that begins so: a command, or the text
@@ -66,7 +66,7 @@ impl Act {
         let different = BTreeSet::from_iter(found.iter().map(|(_, item)| item));
         assert_eq!(different.len(), 1, "{page} must have one `{beginning}`: {different:?}");
         let quote = Quote(found[0].1.clone());
-        self.played
+        self.tested
             .borrow_mut()
             .extend(found.into_iter().map(|(block, item)| (block.place(), item)));
         quote
@@ -79,7 +79,7 @@ impl Act {
         assert_eq!(found.len(), 1, "{page} must have one `{beginning}`");
         let block = found[0].0;
         let commands = found[0].0.items();
-        self.played.borrow_mut().extend(commands.iter().map(|it| (block.place(), it.clone())));
+        self.tested.borrow_mut().extend(commands.iter().map(|it| (block.place(), it.clone())));
         Quote(commands.join("\n"))
     }
 
@@ -91,19 +91,19 @@ impl Act {
 
     /// The sample of `page` with this `beginning` must be a part of the real output.
     #[track_caller]
-    pub(crate) fn compare(&self, page: &str, beginning: &str, said: &Output) {
+    pub(crate) fn compare(&self, page: &str, beginning: &str, output: &Output) {
         let sample = self.quote(page, beginning);
-        assert!(shows(&sample, &said.text), "the sample of {page} is not in\n{said}");
+        assert!(shows(&sample, &output.text), "the sample of {page} is not in\n{output}");
     }
 
     /// The same for output whose numbers differ each time.
     #[track_caller]
-    pub(crate) fn compare_words(&self, page: &str, beginning: &str, said: &Output) {
-        let words = |text: &str| text.replace(|it: char| it.is_ascii_digit(), "");
+    pub(crate) fn compare_without_digits(&self, page: &str, beginning: &str, output: &Output) {
+        let describe = |text: &str| text.replace(|it: char| it.is_ascii_digit(), "");
         let sample = self.quote(page, beginning);
         assert!(
-            shows(&words(&sample), &words(&said.text)),
-            "the sample of {page} is not in\n{said}"
+            shows(&describe(&sample), &describe(&output.text)),
+            "the sample of {page} is not in\n{output}"
         );
     }
 
@@ -112,7 +112,7 @@ impl Act {
         let mut missed = String::new();
         for block in self.blocks.iter().filter(|block| block.act() == Some(self.name)) {
             for item in block.items() {
-                if !self.played.borrow().contains(&(block.place(), item.clone())) {
+                if !self.tested.borrow().contains(&(block.place(), item.clone())) {
                     missed.push_str(&format!("{}: {item}\n", block.place()));
                 }
             }

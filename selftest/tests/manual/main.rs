@@ -30,6 +30,6 @@ mod acts {
     /// Tests start in the order of their names. This one is as long as all others, so it must be the first.
     #[test]
     fn a_term_from_the_first_hand_out_to_the_gradebook_and_a_real_cluster() {
-        term::play();
+        term::run();
     }
 }

@@ -87,7 +87,7 @@ fn parse(page: &str, text: &str) -> Vec<Block> {
 }
 
 #[test]
-fn every_block_is_played_or_says_why_not() {
+fn every_block_is_tested_or_says_why_not() {
     let blocks = blocks();
     assert!(blocks.iter().any(|block| block.page == "README.md"), "the test finds the pages");
     let wrong = |block: &Block| Some(format!("{}: {}\n", block.place(), block.mistake()?));

@@ -56,19 +56,19 @@ impl Shell {
 
     /// Starts a command that does not end by itself, and waits for its line with `words`.
     #[track_caller]
-    pub(crate) fn start(&self, script: &str, words: &str) -> Running {
+    pub(crate) fn start(&self, script: &str, message: &str) -> Running {
         let mut command = self.command(script);
         let child = command.process_group(0).stdout(Stdio::piped()).spawn();
         let mut running = Running(child.expect("bash runs"));
         let stdout = running.0.stdout.as_mut().expect("a pipe");
         let mut text = String::new();
         for line in BufReader::new(stdout).lines().map_while(Result::ok) {
-            if line.contains(words) {
+            if line.contains(message) {
                 return running;
             }
             text.push_str(&format!("{line}\n"));
         }
-        panic!("`{script}` has ended without `{words}`\n{text}");
+        panic!("`{script}` has ended without `{message}`\n{text}");
     }
 
     #[track_caller]
@@ -141,22 +141,22 @@ impl Output {
     }
 
     #[track_caller]
-    pub(crate) fn says(self, words: &str) -> Self {
-        assert!(self.text.contains(words), "`{words}` is not in\n{self}");
+    pub(crate) fn says(self, text: &str) -> Self {
+        assert!(self.text.contains(text), "`{text}` is not in\n{self}");
         self
     }
 
     #[track_caller]
-    pub(crate) fn does_not_say(self, words: &str) -> Self {
-        assert!(!self.text.contains(words), "`{words}` is in\n{self}");
+    pub(crate) fn does_not_say(self, text: &str) -> Self {
+        assert!(!self.text.contains(text), "`{text}` is in\n{self}");
         self
     }
 
     /// The rest of the line after the first `words`.
     #[track_caller]
-    pub(crate) fn after(&self, words: &str) -> &str {
-        let rest = self.text.split_once(words).and_then(|(_, rest)| rest.lines().next());
-        rest.unwrap_or_else(|| panic!("`{words}` is not in\n{self}"))
+    pub(crate) fn after(&self, text: &str) -> &str {
+        let rest = self.text.split_once(text).and_then(|(_, rest)| rest.lines().next());
+        rest.unwrap_or_else(|| panic!("`{text}` is not in\n{self}"))
     }
 
     /// The tests of the battery that `cargo test` has run.

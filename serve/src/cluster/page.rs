@@ -51,10 +51,10 @@ async fn report_ends(cluster: Arc<Cluster>) {
     let mut reported = vec![None; cluster.servers().len()];
     loop {
         for (server, reported) in reported.iter_mut().enumerate() {
-            let words = cluster.last_words(server);
-            if words != *reported {
-                words.iter().for_each(complain);
-                *reported = words;
+            let text = cluster.last_output(server);
+            if text != *reported {
+                text.iter().for_each(complain);
+                *reported = text;
             }
         }
         tokio::time::sleep(Duration::from_millis(200)).await;

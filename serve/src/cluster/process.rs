@@ -29,7 +29,7 @@ pub(super) struct Process {
     pub(super) is_shown: bool,
     pub(super) inside: Option<Inside>,
     /// How it ended, if nobody killed it.
-    pub(super) last_words: Option<String>,
+    pub(super) last_output: Option<String>,
 }
 
 impl Process {
@@ -44,7 +44,7 @@ impl Process {
             apart: Vec::new(),
             is_shown: false,
             inside: None,
-            last_words: None,
+            last_output: None,
         }
     }
 
@@ -72,7 +72,7 @@ impl Process {
         #[cfg(unix)]
         std::os::unix::process::CommandExt::process_group(&mut command, 0);
         self.child = Some(command.spawn()?);
-        self.last_words = None;
+        self.last_output = None;
         Ok(())
     }
 
@@ -83,7 +83,7 @@ impl Process {
         let _ = child.kill();
         let _ = child.wait();
         // After a panic, a server waits a moment for its threads. The kill must not hide that panic.
-        self.last_words = reason(&self.output()).map(|why| format!("was already ending\n{why}"));
+        self.last_output = reason(&self.output()).map(|why| format!("was already ending\n{why}"));
         true
     }
 
@@ -113,7 +113,7 @@ impl Process {
         }
     }
 
-    /// Sets `last_words`, if the process has ended.
+    /// Sets `last_output`, if the process has ended.
     pub(super) fn notice_end(&mut self) {
         let Some(Ok(Some(status))) = self.child.as_mut().map(Child::try_wait) else { return };
         self.child = None;
@@ -121,8 +121,8 @@ impl Process {
         let output = self.output();
         let lines: Vec<&str> = output.lines().collect();
         let tail = lines[lines.len().saturating_sub(TAIL_LINES)..].join("\n");
-        let words = reason(&output).unwrap_or(&tail);
-        self.last_words = Some(format!("has ended by itself, with {status}\n{words}"));
+        let text = reason(&output).unwrap_or(&tail);
+        self.last_output = Some(format!("has ended by itself, with {status}\n{text}"));
     }
 
     /// The end of what it has printed since its latest start.

@@ -43,7 +43,7 @@ pub(super) struct View {
     is_cut_off: bool,
     /// The servers on the other sides of a split.
     apart: Vec<usize>,
-    last_words: Option<String>,
+    last_output: Option<String>,
     pub(super) status: Option<Status>,
     /// For a server that is down, the last one.
     inside: Option<Inside>,
@@ -148,16 +148,16 @@ impl Cluster {
     }
 
     /// Why a server has ended, if nobody killed it.
-    pub(super) fn last_words(&self, server: usize) -> Option<String> {
+    pub(super) fn last_output(&self, server: usize) -> Option<String> {
         let mut process = self.processes[server].lock();
         process.notice_end();
-        process.last_words.as_ref().map(|words| format!("server {server} {words}"))
+        process.last_output.as_ref().map(|text| format!("server {server} {text}"))
     }
 
     /// Fails if a server has ended, and nobody killed it.
     pub(crate) fn check_processes(&self) -> Result<(), Error> {
-        match self.servers().find_map(|server| self.last_words(server)) {
-            Some(words) => Err(Error::ServerEnded(words)),
+        match self.servers().find_map(|server| self.last_output(server)) {
+            Some(text) => Err(Error::ServerEnded(text)),
             None => Ok(()),
         }
     }
@@ -191,14 +191,14 @@ impl Cluster {
         let statuses = self.statuses().await;
         self.look_inside().await;
         let views = statuses.into_iter().enumerate().map(|(server, status)| {
-            let last_words = self.last_words(server);
+            let last_output = self.last_output(server);
             let process = self.processes[server].lock();
             View {
                 port: self.ports[server],
                 process: process.id(),
                 is_cut_off: process.is_cut_off,
                 apart: process.apart().to_vec(),
-                last_words,
+                last_output,
                 status,
                 inside: process.inside.clone(),
             }

@@ -27,28 +27,28 @@ pub(super) struct OperationView {
 }
 
 impl OperationView {
-    fn new(number: u64, words: String, time: Duration, result: Option<String>) -> Self {
-        Self { number, words, millis: time.as_millis() as u64, result }
+    fn new(number: u64, text: String, time: Duration, result: Option<String>) -> Self {
+        Self { number, words: text, millis: time.as_millis() as u64, result }
     }
 }
 
 impl Operations {
     /// Returns the number of the new operation.
-    pub(super) fn begin(&mut self, words: String) -> u64 {
+    pub(super) fn begin(&mut self, text: String) -> u64 {
         self.count += 1;
-        self.under_way.insert(self.count, (words, Instant::now()));
+        self.under_way.insert(self.count, (text, Instant::now()));
         self.count
     }
 
     pub(super) fn end(&mut self, number: u64, result: String) {
-        let Some((words, began)) = self.under_way.remove(&number) else { return };
-        self.ended.push(OperationView::new(number, words, began.elapsed(), Some(result)));
+        let Some((text, began)) = self.under_way.remove(&number) else { return };
+        self.ended.push(OperationView::new(number, text, began.elapsed(), Some(result)));
         self.ended.drain(..self.ended.len().saturating_sub(ENDED_MAX));
     }
 
     pub(super) fn views(&self) -> Vec<OperationView> {
-        let under_way = self.under_way.iter().map(|(number, (words, began))| {
-            OperationView::new(*number, words.clone(), began.elapsed(), None)
+        let under_way = self.under_way.iter().map(|(number, (text, began))| {
+            OperationView::new(*number, text.clone(), began.elapsed(), None)
         });
         self.ended.iter().cloned().chain(under_way).collect()
     }

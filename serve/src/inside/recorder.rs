@@ -65,10 +65,10 @@ impl Recorder {
     /// Shows an operation while `operate` runs. That returns the value of a read.
     pub(crate) fn operates(
         &self,
-        words: String,
+        text: String,
         operate: impl FnOnce() -> Option<String>,
     ) -> Option<String> {
-        let number = self.operations.lock().begin(words);
+        let number = self.operations.lock().begin(text);
         let read = operate();
         let result = read.as_deref().map(|value| format!("read \"{}\"", shortened(value)));
         self.operations.lock().end(number, result.unwrap_or_else(|| "done".to_owned()));

@@ -84,11 +84,11 @@ impl Membership {
         }
         drop(members);
         for server in replaced {
-            alert(self.replaced_words(server, &before));
+            alert(self.describe_replacement(server, &before));
         }
     }
 
-    fn replaced_words(&self, server: usize, before: &Members) -> String {
+    fn describe_replacement(&self, server: usize, before: &Members) -> String {
         let what = if server == usize::from(self.me) && !before.has_met_others() {
             format!(
                 "the other servers know server {server} with another folder. Either its data is \

@@ -26,7 +26,7 @@ pub(super) enum Operation {
 }
 
 impl Operation {
-    fn words(&self, key: &str) -> String {
+    fn describe(&self, key: &str) -> String {
         let key = shortened(key);
         match self {
             Self::Get => format!("get \"{key}\""),
@@ -111,7 +111,7 @@ impl Service {
     fn recorded(&self, key: &str, operation: &Operation) -> Option<String> {
         let operate = || self.with_clerk(key, operation);
         match &self.surroundings.recorder {
-            Some(recorder) => recorder.operates(operation.words(key), operate),
+            Some(recorder) => recorder.operates(operation.describe(key), operate),
             None => operate(),
         }
     }

@@ -25,11 +25,11 @@ fn servers(cluster: &Running) -> Vec<Value> {
 fn the_reference_passes_the_check() {
     let file = tempfile::NamedTempFile::new().expect("a file");
     let flags = ["cluster", "--check", "--kills", "4", "--seed", "1", "--json"];
-    let (code, said) = run(Command::new(PROGRAM).args(flags).arg(file.path()));
-    assert!(code == Some(0) && said.contains("PASS    the history is linearizable"), "{said}");
+    let (code, output) = run(Command::new(PROGRAM).args(flags).arg(file.path()));
+    assert!(code == Some(0) && output.contains("PASS    the history is linearizable"), "{output}");
     let counts: Value = serde_json::from_reader(file).expect("the counts");
     let total = format!("total   kills: {}, cuts: {}, ", counts["kills"], counts["cuts"]);
-    assert!(said.contains(&total) && counts["lost_appends"] == 0, "{counts}\n{said}");
+    assert!(output.contains(&total) && counts["lost_appends"] == 0, "{counts}\n{output}");
 }
 
 #[test]
@@ -90,12 +90,12 @@ fn the_error_for_a_taken_port_names_its_cluster_and_a_free_port() {
         (page.to_string(), name.clone()),
         (servers(&cluster)[1]["port"].to_string(), format!("server 1 of {name}")),
     ];
-    let [.., said] = cases.map(|(address, owner)| {
-        let (code, said) = run(&mut second_at(&address));
-        assert!(code == Some(3) && said.contains(&format!("in use by {owner}")), "{said}");
-        said
+    let [.., output] = cases.map(|(address, owner)| {
+        let (code, output) = run(&mut second_at(&address));
+        assert!(code == Some(3) && output.contains(&format!("in use by {owner}")), "{output}");
+        output
     });
-    let (_, free) = said.trim().split_once("in --http, such as ").expect("a free port");
+    let (_, free) = output.trim().split_once("in --http, such as ").expect("a free port");
     assert_eq!(Running::start(&mut second_at(free)).ask("GET /status", "").0, 200);
 }
 

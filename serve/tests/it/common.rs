@@ -41,7 +41,7 @@ pub(crate) struct Running {
     /// The port for clients, or that of the page.
     pub(crate) port: u16,
     /// Its lines on stdout, up to the one with that port.
-    pub(crate) said: String,
+    pub(crate) output: String,
 }
 
 impl Running {
@@ -49,13 +49,13 @@ impl Running {
     pub(crate) fn start(command: &mut Command) -> Self {
         let mut child = command.stdout(Stdio::piped()).spawn().expect("the program starts");
         let lines = BufReader::new(child.stdout.take().expect("a pipe")).lines();
-        let mut said = String::new();
+        let mut output = String::new();
         let port = lines.map_while(Result::ok).find_map(|line| {
-            said += &format!("{line}\n");
+            output += &format!("{line}\n");
             let url = line.strip_prefix("clients ").or(line.strip_prefix("page    "))?;
             url.strip_prefix("http://127.0.0.1:")?.split('/').next()?.parse().ok()
         });
-        let running = Self { child, port: port.unwrap_or_default(), said };
+        let running = Self { child, port: port.unwrap_or_default(), output };
         assert_ne!(running.port, 0, "{command:?} has printed no port on loopback");
         running
     }

@@ -26,8 +26,8 @@ fn a_wrong_folder_is_refused_and_stays_as_it_is() {
     let single = Single::new();
     let refuses = |mut command: Command, reason: &str| {
         let before = fs::read(data_file(&single)).expect("the file");
-        let (code, said) = run(&mut command);
-        assert!(code == Some(3) && said.contains(reason), "{reason}: {code:?} {said}");
+        let (code, output) = run(&mut command);
+        assert!(code == Some(3) && output.contains(reason), "{reason}: {code:?} {output}");
         assert!(fs::read(data_file(&single)).expect("the file") == before, "{reason}");
     };
     let folder = single.folder.path();
@@ -72,8 +72,9 @@ fn a_full_disk_stops_the_server_and_loses_no_acknowledged_write() {
     let written = (0..100).take_while(|_| server.ask("POST /kv/k", &value).0 == 204).count();
     assert!((1..100).contains(&written), "{written} writes were acknowledged");
 
-    let said = std::io::read_to_string(server.child.stderr.take().expect("a pipe")).expect("text");
-    assert!(said.contains("error[disk]: cannot save to"), "{said}");
+    let output =
+        std::io::read_to_string(server.child.stderr.take().expect("a pipe")).expect("text");
+    assert!(output.contains("error[disk]: cannot save to"), "{output}");
     assert_eq!(server.child.wait().expect("its end").code(), Some(123));
     let bytes = single.start().ask("GET /kv/k", "").1.len();
     assert!(written * value.len() <= bytes, "{bytes} bytes after {written} writes");

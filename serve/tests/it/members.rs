@@ -24,12 +24,12 @@ impl Folders {
         Running::start(serve(me, peers, &self.data(me)).args(["--timeout", "60"]).stderr(log))
     }
 
-    fn said(&self, me: u8) -> String {
+    fn output(&self, me: u8) -> String {
         fs::read_to_string(self.data(me).with_extension("log")).expect("its log")
     }
 
-    fn says(&self, me: u8, words: &str) {
-        eventually(&format!("server {me} says `{words}`"), || self.said(me).contains(words));
+    fn says(&self, me: u8, text: &str) {
+        eventually(&format!("server {me} says `{text}`"), || self.output(me).contains(text));
     }
 }
 
@@ -50,8 +50,8 @@ fn one_address_of_another_cluster_mixes_no_data_and_both_say_so() {
     assert_eq!(their_servers[2].ask("POST /kv/k", "theirs").0, 204);
     assert_eq!(our_servers[0].ask("POST /kv/k", "ours").0, 204);
     theirs.says(2, "belong to different clusters");
-    let has_said = |me| ours.said(me).contains("belong to different clusters");
-    eventually("one of ours says so", || [0, 1].into_iter().any(has_said));
+    let has_warned = |me| ours.output(me).contains("belong to different clusters");
+    eventually("one of ours says so", || [0, 1].into_iter().any(has_warned));
     assert!(their_servers.iter().all(|server| server.ask("GET /kv/k", "").1 == "theirs"));
     assert!(our_servers.iter().all(|server| server.ask("GET /kv/k", "").1 == "ours"));
 }
@@ -82,15 +82,20 @@ fn only_a_server_that_has_lost_its_data_gets_the_loud_warning() {
     let first = folders.start(0, &peers);
     for is_first_start in [true, false] {
         let second = folders.start(1, &spelled);
-        assert_eq!(second.said.contains("the folder is empty"), is_first_start, "{}", second.said);
+        assert_eq!(
+            second.output.contains("the folder is empty"),
+            is_first_start,
+            "{}",
+            second.output
+        );
         assert_eq!(second.ask("PUT /kv/k", "v").0, 204);
-        assert!([0, 1].into_iter().all(|me| !folders.said(me).contains("WARNING")));
+        assert!([0, 1].into_iter().all(|me| !folders.output(me).contains("WARNING")));
     }
 
     let kept = folders.data(1).with_extension("kept");
     fs::rename(folders.data(1), &kept).expect("its folder");
     let second = folders.start(1, &spelled);
-    assert!(second.said.contains("the folder is empty"), "{}", second.said);
+    assert!(second.output.contains("the folder is empty"), "{}", second.output);
     folders.says(1, "WARNING the other servers know server 1 with another folder");
     folders.says(0, "WARNING server 1 has come back with another folder");
     assert!(first.ask("GET /status", "").1.contains("LOSE ACKNOWLEDGED WRITES"));

@@ -31,8 +31,8 @@ fn a_wrong_command_line_is_explained_and_writes_no_data() {
         (0, "localhost", "write HOST:PORT"),
         (0, &taken, "a free port of this machine in --peers"),
     ] {
-        let (code, said) = run(&mut serve(me, peers, folder.path()));
-        assert!(code == Some(3) && said.contains(reason), "{reason}: {code:?} {said}");
+        let (code, output) = run(&mut serve(me, peers, folder.path()));
+        assert!(code == Some(3) && output.contains(reason), "{reason}: {code:?} {output}");
     }
     assert!(!folder.path().join("raftlab.data").exists());
 }
@@ -45,7 +45,7 @@ fn rust_log_selects_the_lines_of_the_log() {
             Running::start(single.command().env("RUST_LOG", level).stderr(Stdio::piped()));
         let stderr = server.child.stderr.take().expect("a pipe");
         drop(server);
-        let said = std::io::read_to_string(stderr).expect("text");
-        assert_eq!(said.contains("bytes of Raft state"), is_printed, "{level}: {said}");
+        let output = std::io::read_to_string(stderr).expect("text");
+        assert_eq!(output.contains("bytes of Raft state"), is_printed, "{level}: {output}");
     }
 }

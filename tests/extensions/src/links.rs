@@ -19,19 +19,19 @@ impl Cuts {
     pub(crate) fn make(cluster: &Cluster, mut is_cut: impl FnMut(usize, usize) -> bool) -> Self {
         cluster.network().mend_all();
         let mut cuts = Vec::new();
-        let mut words = Vec::new();
+        let mut phrases = Vec::new();
         for from in cluster.all() {
             let mut peers = cluster.all_but(from);
             peers.retain(|to| is_cut(from, *to));
             if !peers.is_empty() {
-                words.push(format!("server {from} does not reach {}", servers(&peers)));
+                phrases.push(format!("server {from} does not reach {}", servers(&peers)));
             }
             cuts.extend(peers.into_iter().map(|to| (from, to)));
         }
         cluster.describe_phase(&if cuts.is_empty() {
             "all links work".to_owned()
         } else {
-            words.join("; ")
+            phrases.join("; ")
         });
         Self::apply(cluster, cuts)
     }

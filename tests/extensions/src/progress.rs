@@ -42,12 +42,12 @@ pub(crate) fn check_majority_commits(cluster: &Cluster, limit: Duration) {
 
 /// The answers of all running servers to `state`, in words.
 pub(crate) fn states(cluster: &Cluster) -> String {
-    let words = |server| {
+    let describe = |server| {
         let state = cluster.state(server)?;
         let verb = if state.is_leader { "leads" } else { "is in" };
         Some(format!("server {server} {verb} term {}", state.term))
     };
-    cluster.all().filter_map(words).collect::<Vec<_>>().join(", ")
+    cluster.all().filter_map(describe).collect::<Vec<_>>().join(", ")
 }
 
 /// The highest term of these servers.

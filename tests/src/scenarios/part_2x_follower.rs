@@ -9,13 +9,13 @@ pub(crate) fn conflicts(lab: &Lab) {
     if !script.fits_design() {
         return part_2x_crashes::with_real_peers(lab);
     }
-    script.play(|term| play_conflicts(&script, term, false));
+    script.play(|term| run_conflicts(&script, term, false));
     if !lab.allows_restarts() {
         return;
     }
     // The same requests have just passed without restarts.
     lab.suspect("P1");
-    script.play(|term| play_conflicts(&script, term, true));
+    script.play(|term| run_conflicts(&script, term, true));
 }
 
 /// Goal: a follower commits only entries that the message confirms, and applies them immediately.
@@ -26,7 +26,7 @@ pub(crate) fn vouched(lab: &Lab) {
         return part_2x_crashes::with_real_peers(lab);
     }
     for _ in 0..5 {
-        script.play(|term| play_vouched(&script, term));
+        script.play(|term| run_vouched(&script, term));
     }
 }
 
@@ -37,7 +37,7 @@ pub(crate) fn stale_leader(lab: &Lab) {
     if !script.fits_design() {
         return part_2x_crashes::with_real_peers(lab);
     }
-    script.play(|term| play_stale_leader(&script, term));
+    script.play(|term| run_stale_leader(&script, term));
 }
 
 /// The reason why the server under test cannot have an entry, and the violation if it claims to have
@@ -52,7 +52,7 @@ fn on(id: EntryId, steps: u64) -> EntryId {
     EntryId { index: id.index + steps, ..id }
 }
 
-fn play_conflicts(script: &ScriptedPeers, term: u64, crash: bool) -> PlayResult {
+fn run_conflicts(script: &ScriptedPeers, term: u64, crash: bool) -> PlayResult {
     // The subject gets four entries of one term.
     let base = script.base();
     let first: Vec<_> = (0..4).map(|_| script.entry(term)).collect();
@@ -114,7 +114,7 @@ fn play_conflicts(script: &ScriptedPeers, term: u64, crash: bool) -> PlayResult 
     Ok(())
 }
 
-fn play_vouched(script: &ScriptedPeers, term: u64) -> PlayResult {
+fn run_vouched(script: &ScriptedPeers, term: u64) -> PlayResult {
     let base = script.base();
     let entries: Vec<_> = (0..4).map(|_| script.entry(term)).collect();
     let own = EntryId { index: base.index, term };
@@ -143,7 +143,7 @@ fn play_vouched(script: &ScriptedPeers, term: u64) -> PlayResult {
     Ok(())
 }
 
-fn play_stale_leader(script: &ScriptedPeers, term: u64) -> PlayResult {
+fn run_stale_leader(script: &ScriptedPeers, term: u64) -> PlayResult {
     let [leader, other] = script.peers();
     let base = script.base();
     let entries = [script.entry(term), script.entry(term)];

@@ -32,7 +32,7 @@ pub(crate) fn partial_snapshot(lab: &Lab) {
         return part_2x_old_requests::old_snapshots(lab);
     }
     for crash in [false, true] {
-        script.play(|term| play_partial_snapshot(&script, term, crash));
+        script.play(|term| run_partial_snapshot(&script, term, crash));
         // The replaced entries are older than the snapshot's last one, and then newer (Figure 8).
         script.play(|term| snapshot_of_another_history(&script, term, term + 1, crash));
         script.play(|term| snapshot_of_another_history(&script, term, term - 1, crash));
@@ -378,7 +378,7 @@ fn must_continue(script: &ScriptedPeers, term: u64, last: EntryId) -> PlayResult
     Ok(())
 }
 
-fn play_partial_snapshot(script: &ScriptedPeers, term: u64, crash: bool) -> PlayResult {
+fn run_partial_snapshot(script: &ScriptedPeers, term: u64, crash: bool) -> PlayResult {
     // One play begins right after a snapshot of the service, so that it makes none meanwhile.
     while crash && script.base().index % 10 != 9 {
         must_continue(script, term, script.base())?;

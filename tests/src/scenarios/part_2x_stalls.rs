@@ -24,20 +24,20 @@ pub(crate) fn stalled_candidate(lab: &Lab) {
     let other = script.peer(1);
     script.suspect("L2");
     script.stall(script.subject, often(40));
-    let played = Arc::new(AtomicU64::new(u64::MAX));
+    let scripted_term = Arc::new(AtomicU64::new(u64::MAX));
     let over = Flag::default();
     let ask = |_| {
         let script = script.clone();
-        let played = played.clone();
+        let scripted_term = scripted_term.clone();
         let over = over.clone();
-        thread::spawn(move || ask_while_standing(&script, other, &played, &over))
+        thread::spawn(move || ask_while_standing(&script, other, &scripted_term, &over))
     };
     let asking: Vec<_> = (0..ASKING).map(ask).collect();
     let mut learns_terms = true;
     for _ in 0..CANDIDACIES {
         let state = script.reached(script.state(script.subject), "the server to tell its term");
         let term = state.term + 10;
-        played.store(term, Ordering::Relaxed);
+        scripted_term.store(term, Ordering::Relaxed);
         // The subject votes for the server that asks again later. This vote does not count in the
         // next term.
         learns_terms = learns_terms && script.try_to_teach_term(term);
@@ -174,13 +174,18 @@ pub(crate) fn stalled_threads(lab: &Lab) {
 }
 
 /// Asks the subject to vote for `other` in its current term, again and again until `over` is
-/// set. The test began all terms up to `played`, and the subject began the later ones.
-fn ask_while_standing(script: &ScriptedPeers, other: usize, played: &AtomicU64, over: &Flag) {
+/// set. The test began all terms up to `scripted_term`, and the subject began the later ones.
+fn ask_while_standing(
+    script: &ScriptedPeers,
+    other: usize,
+    scripted_term: &AtomicU64,
+    over: &Flag,
+) {
     let mut last = 0;
     while !over.is_set() {
         script.sleep_ms(1);
         let Some(state) = script.state(script.subject) else { continue };
-        if state.term <= last.max(played.load(Ordering::Relaxed)) {
+        if state.term <= last.max(scripted_term.load(Ordering::Relaxed)) {
             continue;
         }
         last = state.term;

@@ -163,7 +163,7 @@ fn check_builder(
     task: BuildTask<'_>,
     failed: Option<&Sources>,
 ) -> Result<(), GradeError> {
-    let wrong = |what, said: String| GradeError::Framework { what, said: Indented(said) };
+    let wrong = |what, output: String| GradeError::Framework { what, output: Indented(output) };
     let reference = framework.reference()?;
     // In a self-check, the reference is the student's own code.
     let is_reference = failed.is_some_and(|sources| {

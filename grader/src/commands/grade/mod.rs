@@ -132,9 +132,9 @@ fn grade_folder(args: &GradeArgs, ledger: &mut Transaction) -> Result<u8, GradeE
         let instead = "the same command without it; DIR/NAME/autolab.json has each one's line";
         return Err(GradeError::usage(why, instead));
     }
-    let (sandbox, words) =
+    let (sandbox, description) =
         Sandbox::choose(flags.sandbox.unwrap_or(Level::Contained), flags.require_sandbox)?;
-    remark!("sandbox: {words}");
+    remark!("sandbox: {description}");
     let runner = Runner::open(plan.grading.file.limits, sandbox)?;
     let mut builder = Builder::prepare(args, &plan, groups.len(), &runner)?;
 

@@ -58,8 +58,8 @@ impl Folder<'_> {
         let (seeds, secret) = self.seeds(args.secret.as_deref(), &mut recalled)?;
 
         let mut own = flags(args, old);
-        let named = flags(args, None).words();
-        recalled.extend(own.words().into_iter().filter(|flag| !named.contains(flag)));
+        let named = flags(args, None).describe();
+        recalled.extend(own.describe().into_iter().filter(|flag| !named.contains(flag)));
         if !recalled.is_empty() {
             remark!("as before: {}", recalled.join(" "));
         }

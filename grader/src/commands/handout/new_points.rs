@@ -94,15 +94,15 @@ mod tests {
     const REPLACED: &str =
         "points  `tests/grading.toml` is replaced; if it had edits, they are now only in `kept`";
 
-    fn said(old: &[&str], new: &[&str]) -> Vec<String> {
+    fn changes(old: &[&str], new: &[&str]) -> Vec<String> {
         describe(&old.concat(), &new.concat(), Path::new("kept"))
     }
 
     #[test]
     fn a_further_part_is_named_and_is_no_loss() {
-        assert_eq!(said(&[RUNS, PART_2A], &[RUNS, PART_2A]), [""; 0]);
-        assert_eq!(said(&[&RUNS.replace('\n', "\r\n")], &[RUNS]), [""; 0], "only the line ends");
-        let lines = said(&[RUNS, PART_2A], &[RUNS, PART_1A, PART_2A]);
+        assert_eq!(changes(&[RUNS, PART_2A], &[RUNS, PART_2A]), [""; 0]);
+        assert_eq!(changes(&[&RUNS.replace('\n', "\r\n")], &[RUNS]), [""; 0], "only the line ends");
+        let lines = changes(&[RUNS, PART_2A], &[RUNS, PART_1A, PART_2A]);
         assert_eq!(lines, ["adds    part 1A, with 10 points"]);
     }
 
@@ -117,8 +117,8 @@ mod tests {
              part.2A.tests.c is new",
             REPLACED,
         ];
-        assert_eq!(said(&edited, &[RUNS, &newer]), expected);
-        assert_eq!(said(&["# Ask in the forum.\n", RUNS], &[RUNS]), [REPLACED]);
-        assert_eq!(said(&["[runs"], &[RUNS]).last().map(String::as_str), Some(REPLACED));
+        assert_eq!(changes(&edited, &[RUNS, &newer]), expected);
+        assert_eq!(changes(&["# Ask in the forum.\n", RUNS], &[RUNS]), [REPLACED]);
+        assert_eq!(changes(&["[runs"], &[RUNS]).last().map(String::as_str), Some(REPLACED));
     }
 }

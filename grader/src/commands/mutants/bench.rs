@@ -79,7 +79,7 @@ impl Bench<'_> {
             let began = Instant::now();
             let battery = match self.build(sources, &tests)? {
                 Ok(battery) => battery,
-                Err(said) => return Ok(Row::does_not_compile(candidate, said)),
+                Err(output) => return Ok(Row::does_not_compile(candidate, output)),
             };
             build_time += began.elapsed();
             let earlier_count = hunt.results.len();
@@ -156,5 +156,5 @@ pub(super) fn optimisation(options: &MutantsArgs) -> Optimisation {
 }
 
 fn not_built(why: String) -> GradeError {
-    GradeError::Framework { what: "a mutant cannot be built", said: Indented(why) }
+    GradeError::Framework { what: "a mutant cannot be built", output: Indented(why) }
 }

@@ -155,8 +155,8 @@ impl Row {
     }
 
     /// The row for a mutant that the compiler refused.
-    pub(crate) fn does_not_compile(candidate: &Candidate<'_>, said: String) -> Self {
-        Row { does_not_compile: Some(said), ..Row::new(candidate, Duration::ZERO, &[]) }
+    pub(crate) fn does_not_compile(candidate: &Candidate<'_>, output: String) -> Self {
+        Row { does_not_compile: Some(output), ..Row::new(candidate, Duration::ZERO, &[]) }
     }
 
     /// Whether the machine has had no part in it, so that another measurement gives the same row.
@@ -230,10 +230,10 @@ impl Matrix {
     }
 
     pub(crate) fn add(&mut self, row: Row) {
-        if let Some(said) = &row.does_not_compile {
+        if let Some(output) = &row.does_not_compile {
             // `cargo mutants` does not know the types, so many of its changes do not compile.
             if !self.generated {
-                say!("{}\n{said}", format!("{} does not compile", row.name).red());
+                say!("{}\n{output}", format!("{} does not compile", row.name).red());
             }
             self.rows.push(row);
             return;

@@ -18,7 +18,7 @@ use crate::support::print::say;
 /// The result for one run of a witness.
 struct Line {
     is_shown: bool,
-    words: String,
+    text: String,
 }
 
 /// Checks `width` witnesses at once, and returns the exit code.
@@ -36,7 +36,7 @@ pub(super) fn check(
     in_parallel(width, witnesses.iter(), repeat, |lines| {
         match lines {
             Ok(lines) => {
-                lines.iter().for_each(|line| say!("{}", line.words));
+                lines.iter().for_each(|line| say!("{}", line.text));
                 shown_count += usize::from(lines.iter().all(|line| line.is_shown));
             }
             Err(error) => trouble = Some(error),
@@ -67,8 +67,8 @@ fn repeat(
 ) -> Result<Vec<Line>, GradeError> {
     let sightings = witness.hazards.values().chain([&witness.harm]);
     let tests: Vec<&str> = sightings.map(|it| it.test.as_str()).collect();
-    let battery = bench.build(&bench.sources(mutant)?, &tests)?.map_err(|said| {
-        GradeError::Framework { what: "a witness does not compile", said: Indented(said) }
+    let battery = bench.build(&bench.sources(mutant)?, &tests)?.map_err(|output| {
+        GradeError::Framework { what: "a witness does not compile", output: Indented(output) }
     })?;
     let search =
         |Sighting { test, seed }: &Sighting, purpose, shows: &dyn Fn(&RunReport) -> bool| {
@@ -81,8 +81,8 @@ fn repeat(
     let line = |what: String, sighting: &Sighting, found: Option<RunReport>| {
         let seed =
             found.as_ref().map_or("NOT SHOWN".to_owned(), |run| format!("seed {}", run.seed));
-        let words = format!("{:22} {what} ({}, {seed})", witness.mutant, sighting.test);
-        Line { is_shown: found.is_some(), words }
+        let text = format!("{:22} {what} ({}, {seed})", witness.mutant, sighting.test);
+        Line { is_shown: found.is_some(), text }
     };
 
     let mut lines = Vec::new();

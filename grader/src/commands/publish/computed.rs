@@ -30,7 +30,7 @@ impl Computed {
         }
     }
 
-    fn words(&self) -> String {
+    fn describe(&self) -> String {
         match self {
             Computed::ZeroForMissingWork => "the zero for missing work".to_owned(),
             Computed::Rounded(grade) => format!("{grade} after rounding"),
@@ -150,7 +150,7 @@ impl Draft<'_> {
         let mut lines = format!(
             "unclear {name} has `{text}` in `{heading}`: either {}, or entered by hand\n        \
              the grader counts {ours}{import}. To count `{text}`, set `points` to {points} in decisions.csv{row}",
-            computed.words()
+            computed.describe()
         );
         if let (Computed::Deducted(_), Some(late)) = (computed, decided.late)
             && 0 < late.percent_off

@@ -290,16 +290,16 @@ impl Grading {
             return Err(self.wrong(what, part.span().start, "at most 99 leaves room for points"));
         }
         let sum: u64 = tests.values().map(|test| u64::from(test.get_ref().points)).sum();
-        let said = u64::from(*points.get_ref());
-        if said == 0 || sum == said {
+        let declared = u64::from(*points.get_ref());
+        if declared == 0 || sum == declared {
             return Ok(()); // 0 points switch a part's scoring off, whatever its tests say
         }
         let what = format!(
-            "the points of part {name} add up to {sum}, and `points` of that part says {said}"
+            "the points of part {name} add up to {sum}, and `points` of that part says {declared}"
         );
         let without = tests.iter().find(|(_, test)| test.get_ref().points == 0);
         Err(match without {
-            Some((test, entry)) if sum < said => {
+            Some((test, entry)) if sum < declared => {
                 let fact = format!("`{name}::{test}` has no points; the part's other tests have");
                 self.wrong(what, entry.span().start, &fact)
             }

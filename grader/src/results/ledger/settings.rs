@@ -93,15 +93,15 @@ impl Settings {
 
 impl Flags {
     /// Those that are not the default, as a command line has them.
-    pub(crate) fn words(self) -> Vec<String> {
-        let words = [
+    pub(crate) fn describe(self) -> Vec<String> {
+        let phrases = [
             (self.clock != ClockChoice::Both).then(|| format!("--clock {}", word(self.clock))),
             self.runs.map(|runs| format!("--runs {runs}")),
             (!self.reads_names).then(|| "--no-platform".to_owned()),
             self.sandbox.map(|level| format!("--sandbox {}", word(level))),
             self.require_sandbox.map(|level| format!("--require-sandbox {}", word(level))),
         ];
-        words.into_iter().flatten().collect()
+        phrases.into_iter().flatten().collect()
     }
 }
 

@@ -163,8 +163,8 @@ fn make(name: &str, script: &str, project: &Path) -> TempDir {
     let script = format!("mkdir made && cp -a \"$project/lab\" .\n{script}");
     let mut shell = Command::new("sh");
     shell.args(["-ec", &script]).current_dir(&place).env("project", project);
-    let said = shell.env("to", place.path().join("made").join(name)).output().expect("a shell");
-    let errors = String::from_utf8_lossy(&said.stderr);
-    assert!(said.status.success(), "{name} cannot be made: {errors}");
+    let output = shell.env("to", place.path().join("made").join(name)).output().expect("a shell");
+    let errors = String::from_utf8_lossy(&output.stderr);
+    assert!(output.status.success(), "{name} cannot be made: {errors}");
     place
 }

@@ -113,7 +113,7 @@ impl LearningPlatform for Blackboard {
         Ok(Enrolment {
             label: sender.clone(),
             sender,
-            lateness: Lateness::Unsaid,
+            lateness: Lateness::NotStated,
             latest: None,
             is_draft: false,
         })

@@ -101,7 +101,7 @@ impl LearningPlatform for Brightspace {
         Ok(Enrolment {
             sender,
             label: name.to_owned(),
-            lateness: Lateness::Unsaid,
+            lateness: Lateness::NotStated,
             latest: None,
             is_draft: false,
         })

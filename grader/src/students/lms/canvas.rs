@@ -107,7 +107,13 @@ impl LearningPlatform for Canvas {
         let sender = row.id(layout.sender).to_owned();
         let name = [layout.full_name, layout.last_name, layout.first_name].map(|it| row.cell(it));
         let label = format!("{}_{sender}", letters(&name.concat()));
-        Ok(Enrolment { sender, label, lateness: Lateness::Unsaid, latest: None, is_draft: false })
+        Ok(Enrolment {
+            sender,
+            label,
+            lateness: Lateness::NotStated,
+            latest: None,
+            is_draft: false,
+        })
     }
 
     /// `N/A` means that the student does not have the assignment, or that anonymous grades are not posted.

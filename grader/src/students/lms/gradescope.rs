@@ -86,7 +86,7 @@ impl LearningPlatform for Gradescope {
 
     fn read_row(&self, layout: &Layout, row: &Row, name: &str) -> Result<Enrolment, String> {
         let lateness = match row.cell(layout.lateness) {
-            "" => Lateness::Unsaid,
+            "" => Lateness::NotStated,
             time => lateness_in(time)
                 .ok_or_else(|| format!("`{}` is not a time like 26:00:00", shown(time)))?,
         };

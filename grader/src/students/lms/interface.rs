@@ -196,7 +196,7 @@ pub(crate) enum Lateness {
     Days(u32),
     /// The learning platform has measured it, so a grace period applies.
     Seconds(u64),
-    Unsaid,
+    NotStated,
     /// The student had sent nothing at the time of the export.
     NoUpload,
     /// The export has a time in a language that the grader does not know.
@@ -218,7 +218,7 @@ impl Lateness {
         match self {
             Lateness::Days(days) => Some(days),
             Lateness::Seconds(seconds) => seconds.div_ceil(86_400).try_into().ok(),
-            Lateness::Unsaid | Lateness::NoUpload | Lateness::Unreadable => None,
+            Lateness::NotStated | Lateness::NoUpload | Lateness::Unreadable => None,
         }
     }
 }

@@ -111,7 +111,7 @@ impl LearningPlatform for Moodle {
             || status.contains("overdue by");
         let lateness = match status {
             _ if has_no_upload => Lateness::NoUpload,
-            "" => Lateness::Unsaid,
+            "" => Lateness::NotStated,
             status => lateness_in(status),
         };
         Ok(Enrolment {

@@ -73,7 +73,7 @@ impl LearningPlatform for Own {
         Ok(Enrolment {
             sender: String::new(),
             label,
-            lateness: Lateness::Unsaid,
+            lateness: Lateness::NotStated,
             latest: None,
             is_draft: false,
         })

@@ -71,8 +71,8 @@ fn a_line_that_makes_no_sense_is_named() {
         ("file,name\nann,\"A\nB\"\nbob,\"Bob\ncyd,\"Cyd\"\n", ":4  a quote begins here"),
         ("file,name,days_late\nann,Quill,1,0\n", ":2  it has more cells"),
     ] {
-        let said = parse(roster).expect_err(roster);
-        assert!(said.contains(fact), "{said}");
+        let message = parse(roster).expect_err(roster);
+        assert!(message.contains(fact), "{message}");
     }
 }
 

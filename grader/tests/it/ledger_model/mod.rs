@@ -81,20 +81,20 @@ impl Game {
         let mut book = old.unwrap_or_default();
         let part = PARTS[deadline];
         let path = student.and_then(|it| self.uploads[deadline][it].clone()).map(|(name, _)| name);
-        let mut words = format!("{} --out {part}", path.unwrap_or(format!("sent-{deadline}")));
+        let mut message = format!("{} --out {part}", path.unwrap_or(format!("sent-{deadline}")));
         let mut is_given = || old.is_none() || self.random.random_bool(0.3);
         let [has_part, has_secret, has_points, has_roster] = [(); 4].map(|()| is_given());
         if has_part {
-            words.push_str(&format!(" {part}"));
+            message.push_str(&format!(" {part}"));
         }
         if has_secret {
-            words.push_str(" --secret secret");
+            message.push_str(" --secret secret");
         }
         if has_points {
             book.points_max = self.random.random_range(5..8);
             let text = format!("{}[late]\npercent_off = [10, 20]\n", points(book.points_max));
             self.class.lab.write("late.toml", text);
-            words.push_str(" --grading late.toml");
+            message.push_str(" --grading late.toml");
         }
         if has_roster {
             let mut text = export("Lab 2A (1),Lab 2B (2)", [","; 4]);
@@ -108,12 +108,12 @@ impl Game {
                 );
             }
             self.class.lab.write("export.csv", text);
-            words.push_str(" --roster export.csv");
+            message.push_str(" --roster export.csv");
         }
         for graded in student.map_or(0..4, |student| student..student + 1) {
             self.score(&mut book, deadline, graded);
         }
-        (words, book)
+        (message, book)
     }
 
     fn score(&self, book: &mut Book, deadline: usize, student: usize) {
@@ -151,62 +151,62 @@ impl Game {
         }
     }
 
-    fn tell(&mut self, words: &str, said: GraderOutput) -> GraderOutput {
-        self.story.push_str(&format!("\n$ {words}\n{}", said.err));
-        said
+    fn tell(&mut self, text: &str, output: GraderOutput) -> GraderOutput {
+        self.story.push_str(&format!("\n$ {text}\n{}", output.err));
+        output
     }
 
     fn grade(&mut self, deadline: usize, student: Option<usize>) {
-        let (words, book) = self.grading(deadline, student);
-        let said = self.tell(&words, self.class.grade(&words));
-        assert!(said.code <= 1, "{}", self.story);
-        self.expect(deadline, Some(book), &said.err);
+        let (text, book) = self.grading(deadline, student);
+        let output = self.tell(&text, self.class.grade(&text));
+        assert!(output.code <= 1, "{}", self.story);
+        self.expect(deadline, Some(book), &output.err);
     }
 
     fn grade_wrong_part(&mut self, deadline: usize) {
-        let words = format!("sent-{deadline} {} --out {}", PARTS[1 - deadline], PARTS[deadline]);
-        self.expect_stop(PARTS[deadline], &words);
+        let text = format!("sent-{deadline} {} --out {}", PARTS[1 - deadline], PARTS[deadline]);
+        self.expect_stop(PARTS[deadline], &text);
     }
 
-    fn expect_stop(&mut self, folder: &str, words: &str) {
+    fn expect_stop(&mut self, folder: &str, text: &str) {
         let files = self.class.files(folder);
-        let said = self.tell(words, self.class.run(words));
-        assert!(said.code == 3 && self.class.files(folder) == files, "{}", self.story);
+        let output = self.tell(text, self.class.run(text));
+        assert!(output.code == 3 && self.class.files(folder) == files, "{}", self.story);
     }
 
     fn grade_two_at_once(&mut self, deadline: usize, first: usize) {
         let students = [first, (first + 2) % 4];
-        let words =
+        let text =
             students.map(|it| format!("{} --out {}", self.send(deadline, it), PARTS[deadline]));
-        let commands = words.each_ref().map(|words| self.class.grading(words));
+        let commands = text.each_ref().map(|text| self.class.grading(text));
         let threads = commands.map(|command| std::thread::spawn(|| run(command)));
         let outputs = threads.map(|thread| thread.join().expect("a grader"));
-        let mut done: Vec<_> = students.into_iter().zip(words).zip(outputs).collect();
+        let mut done: Vec<_> = students.into_iter().zip(text).zip(outputs).collect();
         let last = format!("as command {};", self.command_count(deadline));
-        done.sort_by_key(|(_, said)| said.err.contains(&last));
-        for ((student, words), said) in done {
-            let said = self.tell(&words, said);
+        done.sort_by_key(|(_, output)| output.err.contains(&last));
+        for ((student, text), output) in done {
+            let output = self.tell(&text, output);
             let mut book = self.book(deadline).expect("results");
             self.score(&mut book, deadline, student);
-            self.expect(deadline, Some(book), &said.err);
+            self.expect(deadline, Some(book), &output.err);
         }
     }
 
     /// The signal may come too late. Then the whole command counts, and the history has its changes.
     fn interrupt(&mut self, deadline: usize) {
-        let (words, book) = self.grading(deadline, None);
+        let (text, book) = self.grading(deadline, None);
         let files = self.class.files(PARTS[deadline]);
         let signal = if self.random.random_bool(0.5) { "-INT" } else { "-KILL" };
-        let mut command = self.class.grading(&words);
+        let mut command = self.class.grading(&text);
         let mut grader =
             command.stdout(Stdio::null()).stderr(Stdio::piped()).spawn().expect("a grader");
-        let mut said = BufReader::new(grader.stderr.take().expect("a pipe")).lines();
+        let mut output = BufReader::new(grader.stderr.take().expect("a pipe")).lines();
         let line_count = self.random.random_range(1..8);
-        said.by_ref().take(line_count).for_each(drop);
+        output.by_ref().take(line_count).for_each(drop);
         Command::new("kill").args([signal, &grader.id().to_string()]).status().expect("kill");
         grader.wait().expect("its end");
         let history = self.class.run(&format!("history {}", PARTS[deadline])).out;
-        self.story.push_str(&format!("\n$ {words}, with {signal} after {line_count} lines\n"));
+        self.story.push_str(&format!("\n$ {text}, with {signal} after {line_count} lines\n"));
         if self.histories[deadline].len() < self.command_count(deadline) {
             let (_, last) = history.rsplit_once(" UTC ").expect("a record");
             self.expect(deadline, Some(book), last);
@@ -216,16 +216,16 @@ impl Game {
     }
 
     fn undo(&mut self, folder: usize) {
-        let words = format!("undo {}", FOLDERS[folder]);
-        let said = self.tell(&words, self.class.run(&words));
+        let text = format!("undo {}", FOLDERS[folder]);
+        let output = self.tell(&text, self.class.run(&text));
         let earlier = self.histories[folder].iter().rev().nth(1).copied().flatten();
         assert_eq!(
-            said.code,
+            output.code,
             if self.histories[folder].is_empty() { 3 } else { 0 },
             "{}",
             self.story
         );
-        self.expect(folder, earlier, &said.err);
+        self.expect(folder, earlier, &output.err);
     }
 
     fn merge(&mut self) {
@@ -233,9 +233,9 @@ impl Game {
             return;
         };
 
-        let words = "merge 2A 2B --out term";
-        let said = self.tell(words, self.class.run(words));
-        self.expect(TERM, Some(Book::of_term(first, second)), &said.err);
+        let text = "merge 2A 2B --out term";
+        let output = self.tell(text, self.class.run(text));
+        self.expect(TERM, Some(Book::of_term(first, second)), &output.err);
     }
 
     fn step(&mut self) {

@@ -55,7 +55,7 @@ impl Game {
         let heading = format!("Lab {part} ({})", deadline + 1);
         self.class.lab.write("edited.csv", export(&heading, texts.each_ref().map(String::as_str)));
         self.story.push_str(&format!("\nthe platform has {texts:?}"));
-        let words = format!("sent-{deadline} --roster edited.csv --out {part}");
+        let text = format!("sent-{deadline} --roster edited.csv --out {part}");
 
         (0..4).for_each(|student| self.score(&mut book, deadline, student));
         let old = book.decisions[student];
@@ -63,15 +63,15 @@ impl Game {
             if (old.grade != Grade::None || old.adjustment != 0 || old.entered.is_some())
                 && book.exported[student] != book.grades()[student]
             {
-                return self.expect_stop(part, &words);
+                return self.expect_stop(part, &text);
             }
             book.decisions[student].entered = Some(typed);
         }
         for at in (0..4).filter(|at| !texts[*at].is_empty()) {
             book.exported[at] = cells[at];
         }
-        let said = self.tell(&words, self.class.run(&words));
-        self.expect(deadline, Some(book), &said.err);
+        let output = self.tell(&text, self.class.run(&text));
+        self.expect(deadline, Some(book), &output.err);
     }
 
     /// The assistant grades an upload and decides in a copy, while the instructor decides too.
@@ -81,19 +81,19 @@ impl Game {
         let mut theirs = self.book(deadline).expect("results");
         self.class.copy(part, "copy");
         self.decide(deadline, student);
-        let words = format!("{} --out copy", self.send(deadline, other));
-        self.tell(&words, self.class.run(&words));
+        let text = format!("{} --out copy", self.send(deadline, other));
+        self.tell(&text, self.class.run(&text));
         self.edit_table("copy", &mut theirs, other);
 
         let mut book = self.book(deadline).expect("results");
-        let words = format!("merge copy --out {part}");
+        let text = format!("merge copy --out {part}");
         if other == student && theirs.decisions[other] != book.decisions[other] {
-            return self.expect_stop(part, &words);
+            return self.expect_stop(part, &text);
         }
         book.decisions[other] = theirs.decisions[other];
         self.score(&mut book, deadline, other);
-        let said = self.tell(&words, self.class.run(&words));
-        self.expect(deadline, Some(book), &said.err);
+        let output = self.tell(&text, self.class.run(&text));
+        self.expect(deadline, Some(book), &output.err);
     }
 
     /// Dov sends other code than his partner, and takes it back.

@@ -30,10 +30,10 @@ impl Course {
         grades
     }
 
-    fn run(&mut self, words: &str) {
-        let said = self.class.run(words);
-        self.story += &format!("\n$ {words}\n{}", said.err);
-        assert!(said.code <= 1, "{}", self.story);
+    fn run(&mut self, message: &str) {
+        let output = self.class.run(message);
+        self.story += &format!("\n$ {message}\n{}", output.err);
+        assert!(output.code <= 1, "{}", self.story);
         assert_eq!(
             self.class.finals("results"),
             self.grades().map(|it| text(it.unwrap_or(0))),

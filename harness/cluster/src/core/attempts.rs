@@ -53,7 +53,7 @@ impl Attempts {
     }
 
     /// One line for each server that `client` has asked in its last operation.
-    pub(crate) fn in_words(&self, client: usize) -> Vec<String> {
+    pub(crate) fn describe(&self, client: usize) -> Vec<String> {
         let Some(operation) = self.0.values().find(|it| it.client == client) else {
             return Vec::new();
         };
@@ -65,14 +65,14 @@ impl Attempts {
         };
         let lines = operation.asked.iter().take(SERVERS_MAX).map(|(server, exchange)| {
             let times = counted(exchange.request_count, "time", "times");
-            format!("  {server}: {times}, {}", exchange.replies_in_words())
+            format!("  {server}: {times}, {}", exchange.describe_replies())
         });
         [title].into_iter().chain(lines).collect()
     }
 }
 
 impl Exchange {
-    fn replies_in_words(&self) -> String {
+    fn describe_replies(&self) -> String {
         let reply = cut(Value::new(&self.last_reply).to_string(), REPLY_CHARS_MAX);
         match self.reply_count {
             0 => "with no reply".to_owned(),

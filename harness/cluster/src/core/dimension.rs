@@ -19,7 +19,7 @@ pub struct Dimension {
 }
 
 impl Dimension {
-    fn words_at(&self, level: usize) -> String {
+    fn describe_level(&self, level: usize) -> String {
         (self.words)(self.values[level].0)
     }
 }
@@ -74,11 +74,11 @@ impl Drawn {
     }
 
     /// One line for each parameter that is not ordinary, and one for its threshold.
-    pub fn in_words(&self) -> Vec<String> {
+    pub fn describe(&self) -> Vec<String> {
         let mut lines = Vec::new();
         for (dimension, level) in self.used.iter().filter(|(_, level)| 0 < *level) {
-            let drawn = dimension.words_at(*level);
-            let ordinary = dimension.words_at(0);
+            let drawn = dimension.describe_level(*level);
+            let ordinary = dimension.describe_level(0);
             let choice = self.choices.get(dimension.name).copied().unwrap_or_default();
             lines.push(if choice.is_needed {
                 format!("only with {drawn}: the same run passes with {ordinary}")

@@ -135,10 +135,10 @@ impl fmt::Display for ClientRequest {
                 Action::Put(value) => write!(f, "put {key} = {}", end_of(value)),
                 Action::Append(value) => write!(f, "append {key} + {}", end_of(value)),
             },
-            Self::Versioned(key, request) => f.write_str(&request.in_words(key)),
+            Self::Versioned(key, request) => f.write_str(&request.describe(key)),
             Self::Query(Some(number)) => write!(f, "query {number}"),
             Self::Query(None) => write!(f, "query the latest"),
-            Self::Other(words) => f.write_str(words),
+            Self::Other(text) => f.write_str(text),
         }
     }
 }

@@ -159,9 +159,9 @@ impl<K: GroupKind> Group<K> {
 
     /// These words, and the name of the group if the run has several.
     #[doc(hidden)]
-    pub fn with_label(&self, words: &str) -> String {
+    pub fn with_label(&self, text: &str) -> String {
         let label = self.shared.members.label.as_ref();
-        label.map_or_else(|| words.to_owned(), |label| format!("{label}: {words}"))
+        label.map_or_else(|| text.to_owned(), |label| format!("{label}: {text}"))
     }
 
     /// The place of `server` among all servers of the run.

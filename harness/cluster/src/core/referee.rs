@@ -259,7 +259,7 @@ impl Referee {
             if violation.breach.is_safety() { self.note(|notes| notes.suspect) } else { None };
         let mut violation = violation.suspecting(suspect);
         if let Some(client) = violation.waiting_client() {
-            let attempts = self.attempts.lock().in_words(client);
+            let attempts = self.attempts.lock().describe(client);
             violation.seen.extend(attempts.iter().map(|line| format!("\n{line}")));
         }
         let text = violation.to_string();
@@ -360,8 +360,8 @@ impl Referee {
         }
         let numbering = self.directory.numbering();
         if numbering.is_zero_based() && !numbering.is_guess() {
-            let words = "your messages count entries from 0, and this report counts from 1";
-            notes.remarks.push(Note::remark(words));
+            let text = "your messages count entries from 0, and this report counts from 1";
+            notes.remarks.push(Note::remark(text));
         }
         // Saving matters only where servers restart. The tests before part 2C say nothing about it.
         if !notes.has_restarts {

@@ -73,8 +73,8 @@ impl ShardNotes {
         self.0.lock().configs.push(Owners { at, number, owners });
     }
 
-    pub(crate) fn add_remark(&self, words: String) {
-        self.0.lock().remarks.push(PathStep { at: micros(now()), words });
+    pub(crate) fn add_remark(&self, text: String) {
+        self.0.lock().remarks.push(PathStep { at: micros(now()), words: text });
     }
 
     pub(crate) fn begin_operation(&self, client: usize, input: &KvInput) {
@@ -192,13 +192,13 @@ impl Entries {
         let mut from = NO_GROUP;
         for Owners { at, number, owners } in &self.configs {
             let to = owners[shard];
-            let words = match from {
+            let text = match from {
                 _ if from == to => continue,
                 NO_GROUP => format!("configuration {number} gives it to group {to}"),
                 _ if to == NO_GROUP => format!("configuration {number} leaves it without an owner"),
                 _ => format!("configuration {number} moves it from group {from} to group {to}"),
             };
-            steps.push(PathStep { at: *at, words });
+            steps.push(PathStep { at: *at, words: text });
             from = to;
         }
         steps
@@ -221,7 +221,7 @@ impl Operation {
         };
         let what = format!("{action} of client {}", self.client);
         let others = self.asked.iter().filter(|group| Some(**group) != self.answered_by);
-        let words = match (self.returned, self.answered_by) {
+        let text = match (self.returned, self.answered_by) {
             (Some(_), Some(group)) => {
                 let also = others.map(|other| format!(", which also reached group {other}"));
                 format!("group {group} answers {what}{}", also.collect::<String>())
@@ -233,7 +233,7 @@ impl Operation {
                 format!("{what} begins, reaches {}, and does not end", groups.join(" and "))
             }
         };
-        PathStep { at: self.returned.unwrap_or(self.called), words }
+        PathStep { at: self.returned.unwrap_or(self.called), words: text }
     }
 }
 

@@ -35,5 +35,5 @@ impl Steps {
 pub struct TakenStep {
     pub(crate) number: usize,
     pub at: Duration,
-    pub words: String,
+    pub text: String,
 }

@@ -153,8 +153,8 @@ impl World {
     }
 
     /// Says what the seed has drawn for the whole run. A failure shows these words.
-    pub fn describe_setup(&self, words: String) {
-        self.referee.note(|notes| notes.stage = Some(words));
+    pub fn describe_setup(&self, text: String) {
+        self.referee.note(|notes| notes.stage = Some(text));
     }
 
     /// Begins the next drawn step, and returns how much of it the scenario must leave out.
@@ -174,23 +174,23 @@ impl World {
     }
 
     /// Says what the current step does, before it does it. Further words are added to the first.
-    pub fn describe_step(&self, words: &str) {
-        self.referee.emit(|| Event::Step(words.to_owned()));
+    pub fn describe_step(&self, text: &str) {
+        self.referee.emit(|| Event::Step(text.to_owned()));
         self.referee.note(|notes| {
             let Steps { begun_count: number, taken, .. } = &mut notes.steps;
             match taken.last_mut() {
-                Some(step) if step.number == *number => step.words += &format!("; {words}"),
-                _ => taken.push(TakenStep { number: *number, at: now(), words: words.to_owned() }),
+                Some(step) if step.number == *number => step.text += &format!("; {text}"),
+                _ => taken.push(TakenStep { number: *number, at: now(), text: text.to_owned() }),
             }
         });
     }
 
     /// Says what the current step does next. A failure shows these words with their own time.
-    pub fn describe_phase(&self, words: &str) {
-        self.referee.emit(|| Event::Step(words.to_owned()));
+    pub fn describe_phase(&self, text: &str) {
+        self.referee.emit(|| Event::Step(text.to_owned()));
         self.referee.note(|notes| {
             let Steps { begun_count: number, taken, .. } = &mut notes.steps;
-            taken.push(TakenStep { number: *number, at: now(), words: words.to_owned() });
+            taken.push(TakenStep { number: *number, at: now(), text: text.to_owned() });
         });
     }
 

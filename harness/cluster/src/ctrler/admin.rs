@@ -152,7 +152,7 @@ impl Admin {
         answer
     }
 
-    fn tell_answer(&self, words: &str) {
-        self.cluster.referee().emit(|| Event::Returns(self.number, words.to_owned()));
+    fn tell_answer(&self, text: &str) {
+        self.cluster.referee().emit(|| Event::Returns(self.number, text.to_owned()));
     }
 }

@@ -1,6 +1,6 @@
 //! A client with the submission's clerk, and the checks of its answers.
 
-use lab_history::versions::{Request, found_in_words};
+use lab_history::versions::{Request, describe_found};
 use lab_rules::v_versions::Delivery;
 use lab_rules::{Act, Breach, Violation};
 use labapi::{PutOutcome, Versioned, VersionedStore};
@@ -20,8 +20,8 @@ impl SingleServer {
     }
 }
 
-fn put_in_words(key: &str, value: &str, version: u64) -> String {
-    Request::Put { value: value.to_owned(), version }.in_words(key)
+fn describe_put(key: &str, value: &str, version: u64) -> String {
+    Request::Put { value: value.to_owned(), version }.describe(key)
 }
 
 impl VersionedClient {
@@ -32,7 +32,7 @@ impl VersionedClient {
 
     /// Reads `key`.
     pub fn get(&mut self, key: &str) -> Option<Versioned> {
-        let what = Request::Get.in_words(key);
+        let what = Request::Get.describe(key);
         let key = key.to_owned();
         self.0.call(what, Breach::CLERK_HANGS, move |clerk| clerk.get(&key))
     }
@@ -44,7 +44,7 @@ impl VersionedClient {
 
     /// Writes `key` if it has this version.
     pub fn put(&mut self, key: &str, value: &str, version: u64) -> PutOutcome {
-        let what = put_in_words(key, value, version);
+        let what = describe_put(key, value, version);
         let key = key.to_owned();
         let value = value.to_owned();
         self.0.call(what, Breach::CLERK_HANGS, move |clerk| clerk.put(&key, &value, version))
@@ -78,14 +78,14 @@ impl VersionedClient {
     ) {
         let outcome = self.put(key, value, version);
         if !expected.contains(&outcome) {
-            self.report_outcome(&put_in_words(key, value, version), outcome, expected, why);
+            self.report_outcome(&describe_put(key, value, version), outcome, expected, why);
         }
     }
 
     /// Makes a put with the right version while no other client writes, and reads the key. The put
     /// must have taken effect once, whichever messages were lost.
     pub fn check_write(&mut self, key: &str, value: &str, version: u64) {
-        let put = put_in_words(key, value, version);
+        let put = describe_put(key, value, version);
         let outcome = self.put(key, value, version);
         let has_missed_reply = self.delivery().has_missed_reply;
         let written = Versioned { value: value.to_owned(), version: version + 1 };
@@ -94,7 +94,7 @@ impl VersionedClient {
             && self.get(key).as_ref() == Some(&written)
         {
             let client = self.number();
-            let written = found_in_words(Some(&written));
+            let written = describe_found(Some(&written));
             self.report(Violation::new(
                 Breach::REFUSED_BUT_APPLIED,
                 format!("{put} of client {client} to return `Maybe`: a reply to it was lost"),
@@ -117,14 +117,14 @@ impl VersionedClient {
         let expected =
             expected.map(|(value, version)| Versioned { value: value.to_owned(), version });
         if found != expected {
-            let get = Request::Get.in_words(key);
+            let get = Request::Get.describe(key);
             let client = self.number();
             let Delivery { is_repeated, is_repeat_answered, .. } = self.delivery();
             let has_given_up = is_repeated && !is_repeat_answered;
             let violation = Violation::new(
                 Breach::WRONG_READ,
-                format!("{get} of client {client} to return {}", found_in_words(expected.as_ref())),
-                format!("it returned {}", found_in_words(found.as_ref())),
+                format!("{get} of client {client} to return {}", describe_found(expected.as_ref())),
+                format!("it returned {}", describe_found(found.as_ref())),
             );
             self.report(violation.likely_caused_by(has_given_up.then_some("V4")));
         }

@@ -57,7 +57,7 @@ struct Operation {
 
 impl Model {
     fn begin(&mut self, key: &str, request: Request) -> Ticket {
-        let ticket = (self.next_number, request.in_words(key));
+        let ticket = (self.next_number, request.describe(key));
         self.next_number += 1;
         let operation = Operation { key: key.to_owned(), request, answer: None, hidden: &[] };
         self.open.insert(ticket.0, operation);

@@ -2,7 +2,7 @@
 
 use std::ops::Range;
 
-use lab_history::versions::{Request, found_in_words};
+use lab_history::versions::{Request, describe_found};
 use lab_rules::{Breach, v_versions};
 use labapi::{PutOutcome, Versioned};
 use labrpc::ClientEnd;
@@ -36,8 +36,8 @@ impl SingleServer {
         let end = network.make_end_on(&machine, "clerks", "server");
         network.enable("clerks", true);
 
-        let words = format!("twice {count} clerks use {KEY:?}; their messages are not shown");
-        self.referee().emit(|| Event::Calls(client, ClientRequest::Other(words)));
+        let text = format!("twice {count} clerks use {KEY:?}; their messages are not shown");
+        self.referee().emit(|| Event::Calls(client, ClientRequest::Other(text)));
         let server = self.clone();
         let growth = machine.call("clerks", move || {
             let round = |numbers: Range<usize>| {
@@ -61,9 +61,9 @@ impl SingleServer {
         let expected = (0 < version).then(|| Versioned { value: value_of(version), version });
         let found = clerk.get(KEY);
         if found != expected {
-            let get = Request::Get.in_words(KEY);
-            let expected = found_in_words(expected.as_ref());
-            let seen = format!("it returned {}", found_in_words(found.as_ref()));
+            let get = Request::Get.describe(KEY);
+            let expected = describe_found(expected.as_ref());
+            let seen = format!("it returned {}", describe_found(found.as_ref()));
             self.fail(
                 Breach::WRONG_READ,
                 format!("{get} of a new clerk to return {expected}"),
@@ -73,7 +73,7 @@ impl SingleServer {
         let value = value_of(version + 1);
         let outcome = clerk.put(KEY, &value, version);
         if outcome != PutOutcome::Done {
-            let put = Request::Put { value, version }.in_words(KEY);
+            let put = Request::Put { value, version }.describe(KEY);
             let expected = format!("{put} to return `Done`: it names the right version");
             self.fail(Breach::WRONG_OUTCOME, expected, format!("it returned `{outcome:?}`"));
         }

@@ -98,7 +98,7 @@ impl Cluster {
             }
         }
         let waited = now() - begin;
-        let terms = in_words(&self.terms());
+        let terms = describe_terms(&self.terms());
         let has_pre_votes = self.uses_pre_votes();
         let (breach, fact) = self
             .checkers()
@@ -123,7 +123,7 @@ impl Cluster {
                 TERMS_AGREE_WITHIN,
                 Breach::TERMS_DISAGREE,
                 "all servers that hear from one leader to be in its term within a second",
-                in_words(&self.terms()),
+                describe_terms(&self.terms()),
             )
         })
     }
@@ -178,7 +178,7 @@ fn is_elected_since(then: u64, state: State) -> bool {
     state.is_leader && then < state.term
 }
 
-fn in_words(terms: &[(usize, u64)]) -> String {
+fn describe_terms(terms: &[(usize, u64)]) -> String {
     if let [(_, first), others @ ..] = terms
         && others.iter().all(|(_, term)| term == first)
     {

@@ -213,13 +213,13 @@ impl ScriptedPeers {
         log
     }
 
-    /// Runs the script `play` in a much higher term. Repeats it if the subject started an election
+    /// Runs `script` in a much higher term. Repeats it if the subject started an election
     /// meanwhile.
-    pub fn play(&self, play: impl Fn(u64) -> PlayResult) {
+    pub fn play(&self, script: impl Fn(u64) -> PlayResult) {
         let over = (1..=TRIES).any(|attempt| {
             let term = self.term_above_subject(attempt);
             self.reelection.lock().is_needed = 1 < attempt;
-            let result = play(term);
+            let result = script(term);
             *self.reelection.lock() = Reelection::default();
             result.is_ok()
         });

@@ -194,8 +194,8 @@ impl ScriptedPeers {
             _ => ("success", reply.success),
         };
         let (Some(told_term), Some(yes)) = (reply.term, yes) else {
-            if let Some(words) = unreadable_value(bytes) {
-                self.fail_with(Violation::of_unreadable_value(&words));
+            if let Some(text) = unreadable_value(bytes) {
+                self.fail_with(Violation::of_unreadable_value(&text));
             }
             self.fail(
                 Breach::UNREADABLE_MESSAGE,

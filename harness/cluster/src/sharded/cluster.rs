@@ -195,10 +195,10 @@ impl ShardedCluster {
     }
 
     /// Says what the scenario does now. A failure shows these words in the path of its shard.
-    pub fn tell(&self, words: impl Into<String>) {
-        let words = words.into();
-        self.referee().emit(|| Event::Step(words.clone()));
-        self.shard_notes.add_remark(words);
+    pub fn tell(&self, text: impl Into<String>) {
+        let text = text.into();
+        self.referee().emit(|| Event::Step(text.clone()));
+        self.shard_notes.add_remark(text);
     }
 
     /// Crashes all servers of a group.

@@ -60,20 +60,20 @@ impl<'a> FailedRun<'a> {
         let mut voters: Vec<Party> = requests.iter().filter(is_granted).map(|it| it.to).collect();
         voters.sort();
         voters.dedup();
-        let words = format!(
+        let text = format!(
             "{name} sent {} for term {term}, and got {}",
             counted(requests.len(), "request", "requests"),
             counted(voters.len(), "vote", "votes")
         );
-        self.tell_timeless(last.from, words.clone(), None);
+        self.tell_timeless(last.from, text.clone(), None);
         if self.quorum(group).is_reached_by(voters.len() + 1) {
             let Some(vote) = requests.iter().filter(is_granted).max_by_key(|it| it.delivered)
             else {
                 return;
             };
-            let reason = format!("{words}: with its own, these are a majority");
+            let reason = format!("{text}: with its own, these are a majority");
 
-            let words =
+            let text =
                 format!("{name} got the last of them, and has sent no AppendEntries in that term");
             let has_led = |it: &Call| {
                 it.from == last.from && it.rpc.last().is_some() && it.rpc.term() == Some(term)
@@ -83,7 +83,7 @@ impl<'a> FailedRun<'a> {
                 if self.term_before(last.from, vote.delivered.unwrap_or_default()) == term {
                     self.clue(&[E7], Strength::Strong, &reason);
                 }
-                self.tell_timeless(last.from, words, self.resuming_line(vote));
+                self.tell_timeless(last.from, text, self.resuming_line(vote));
             }
         } else if let Some(refusal) =
             requests.iter().rfind(|it| it.reply.is_some() && !it.is_accepted())
@@ -138,12 +138,12 @@ impl<'a> FailedRun<'a> {
         };
         let refused: Vec<&Call> = self.calls().filter(is_futile).collect();
         if let [_, _, .., last] = refused[..] {
-            let words = format!(
+            let text = format!(
                 "{name} has refused at least {} requests since {}",
                 refused.len(),
                 seconds(since)
             );
-            return self.tell_exchange(&format!("{words}; the last one is"), last);
+            return self.tell_exchange(&format!("{text}; the last one is"), last);
         }
         if last.is_some_and(|last| last.sent == since && last.rpc.is_vote()) {
             let reason = format!(
@@ -173,9 +173,9 @@ impl<'a> FailedRun<'a> {
         let Some((place, heard)) = heard.max_by_key(|(_, call)| call.arrived) else { return };
         let silence = stood.sent - heard.arrived.unwrap_or_default();
         self.tell_trigger(server, Trigger::Request(place));
-        let words =
+        let text =
             format!("{} later, at {}, {name} asked for votes", span(silence), seconds(stood.sent));
-        self.tell(server, stood.sent, words, self.sending_line(stood));
+        self.tell(server, stood.sent, text, self.sending_line(stood));
         let reason = format!(
             "{name} asked for votes {} after a request that must restart its timer",
             span(silence)
@@ -199,9 +199,9 @@ impl<'a> FailedRun<'a> {
         } else if heard.from.group().is_some() && !heard.rpc.is_vote() {
             self.explain_pause(heard, stood.sent);
         } else if self.calls().all(|call| call.rpc.last().is_none()) {
-            let words = "no message of this run has the fields of AppendEntries".to_owned();
-            self.clue(&[E9], Strength::Strong, &words);
-            self.tell_timeless(Party::Test, words, None);
+            let text = "no message of this run has the fields of AppendEntries".to_owned();
+            self.clue(&[E9], Strength::Strong, &text);
+            self.tell_timeless(Party::Test, text, None);
             self.tell_waits(heard.from);
         }
     }
@@ -228,12 +228,12 @@ impl<'a> FailedRun<'a> {
         };
         match self.calls().rfind(is_stuck) {
             Some(stuck) => {
-                let words = format!(
+                let text = format!(
                     "the thread of {leader} that sends to {follower} also called {} at {}, and has received no reply",
                     self.name(stuck.to),
                     seconds(stuck.sent)
                 );
-                self.tell(heard.from, stuck.sent, words, self.sending_line(stuck));
+                self.tell(heard.from, stuck.sent, text, self.sending_line(stuck));
             }
             None => {
                 if heard.delivered.is_some() {

@@ -199,36 +199,30 @@ impl<'a> FailedRun<'a> {
     }
 
     /// Adds a line about an event of `party` to the trail.
-    pub(super) fn tell(
-        &mut self,
-        party: Party,
-        at: Duration,
-        words: String,
-        line: impl Into<Line>,
-    ) {
-        let fact = Fact { at_us: Some(micros(at)), ..self.fact(party, words, line.into()) };
+    pub(super) fn tell(&mut self, party: Party, at: Duration, text: String, line: impl Into<Line>) {
+        let fact = Fact { at_us: Some(micros(at)), ..self.fact(party, text, line.into()) };
         self.timeline.add(Some(at), fact);
     }
 
     /// Adds a line that continues the last one, and names no single event.
-    pub(super) fn tell_timeless(&mut self, party: Party, words: String, line: impl Into<Line>) {
-        let fact = self.fact(party, words, line.into());
+    pub(super) fn tell_timeless(&mut self, party: Party, text: String, line: impl Into<Line>) {
+        let fact = self.fact(party, text, line.into());
         self.timeline.add(None, fact);
     }
 
     /// Adds a line about the state in which the run has ended.
-    pub(super) fn tell_final(&mut self, party: Party, words: String, line: impl Into<Line>) {
-        let fact = self.fact(party, words, line.into());
+    pub(super) fn tell_final(&mut self, party: Party, text: String, line: impl Into<Line>) {
+        let fact = self.fact(party, text, line.into());
         self.timeline.add(Some(Duration::MAX), fact);
     }
 
     /// Adds a line about that state at the beginning of the trail.
-    pub(super) fn tell_first(&mut self, party: Party, words: String, line: impl Into<Line>) {
-        let fact = self.fact(party, words, line.into());
+    pub(super) fn tell_first(&mut self, party: Party, text: String, line: impl Into<Line>) {
+        let fact = self.fact(party, text, line.into());
         self.timeline.add(Some(Duration::ZERO), fact);
     }
 
-    pub(super) fn fact(&mut self, party: Party, words: String, line: Line) -> Fact {
+    pub(super) fn fact(&mut self, party: Party, text: String, line: Line) -> Fact {
         let Line { source, link, sections, ran, path } = line;
         let mut lines_run = BTreeMap::<String, Vec<usize>>::new();
         for place in ran {
@@ -240,7 +234,7 @@ impl<'a> FailedRun<'a> {
             source,
             link,
             lines_run,
-            ..Fact::new(FactKind::Seen, words)
+            ..Fact::new(FactKind::Seen, text)
         };
         self.with_effects(fact, &sections, path.as_deref())
     }
@@ -254,10 +248,10 @@ impl<'a> FailedRun<'a> {
         self.evidence.advice = Some((rule, hint));
     }
 
-    pub(super) fn blame_line(&mut self, id: &'static str, words: &'static str) {
+    pub(super) fn blame_line(&mut self, id: &'static str, text: &'static str) {
         // A thread may end on purpose, so a strong clue keeps its guess.
         if self.evidence.clues.iter().all(|clue| clue.strength < Strength::Strong) {
-            self.evidence.blame = Some(Advice { id: Some(id), words });
+            self.evidence.blame = Some(Advice { id: Some(id), text });
         }
     }
 

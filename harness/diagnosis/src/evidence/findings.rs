@@ -19,11 +19,11 @@ impl FailedRun<'_> {
                     let [Some(waits), Some(changed)] = [waits_at, changed_at].map(line_of) else {
                         continue;
                     };
-                    let words = format!(
+                    let text = format!(
                         "at {}, {machine} made the condition of the wait at {waits} true, and notified nobody",
                         seconds(since)
                     );
-                    self.tell(party, since, words, Some(changed));
+                    self.tell(party, since, text, Some(changed));
                 }
                 FindingKind::WaitUnderLock { operation, waits_at, locked_at } => {
                     let [Some(waits), Some(locked)] = [waits_at, locked_at].map(line_of) else {
@@ -36,10 +36,10 @@ impl FailedRun<'_> {
                         continue;
                     }
                     let verb = operation.verb_at(waits_at);
-                    let words = format!(
+                    let text = format!(
                         "a thread of {machine} {verb} while it holds the lock taken at {locked}"
                     );
-                    self.tell_final(party, words, Some(waits));
+                    self.tell_final(party, text, Some(waits));
                 }
                 FindingKind::ForeignCall { .. } | FindingKind::BusyLoop { .. } => {}
             }

@@ -73,14 +73,14 @@ impl<'a> FailedRun<'a> {
         };
         let is_stale = last.at < *made;
         if is_stale {
-            let words = format!(
+            let text = format!(
                 "client {} last asked the controller at {}, and got configuration {}; the latest is {}",
                 operation.client,
                 seconds(last.at),
                 last.got,
                 latest.number
             );
-            self.tell(client, last.at, words, None);
+            self.tell(client, last.at, text, None);
         }
         is_stale
     }
@@ -132,9 +132,9 @@ impl<'a> FailedRun<'a> {
         };
         let later =
             if query.got < latest { format!("; the latest is {latest}") } else { String::new() };
-        let words =
+        let text =
             format!("{name} got configuration {} at {}{later}", query.got, seconds(query.at));
-        self.tell(query.by, query.at, words, None);
+        self.tell(query.by, query.at, text, None);
     }
 
     /// No move explains why the group is stuck.
@@ -171,11 +171,11 @@ impl<'a> FailedRun<'a> {
         let from = self.group_name(step.from);
         let to = self.group_name(step.to);
         let Move { number, shard, at, .. } = *step;
-        let words = format!(
+        let text = format!(
             "configuration {number} moves shard {shard} from {from} to {to}, at {}",
             seconds(at)
         );
-        self.tell(Party::Test, at, words, None);
+        self.tell(Party::Test, at, text, None);
         for group in [step.from, step.to] {
             self.tell_config(group);
             self.tell_new_leader(group, at);
@@ -192,11 +192,11 @@ impl<'a> FailedRun<'a> {
                     .is_some_and(|(it, _)| it == call.to)
         };
         let shown = calls.iter().rfind(is_of_leader).unwrap_or(last);
-        let words = format!(
+        let text = format!(
             "since configuration {number}, {from} and {to} have made {} to each other",
             counted(calls.len(), "call", "calls")
         );
-        self.tell_exchange(&format!("{words}; one of the last is"), shown);
+        self.tell_exchange(&format!("{text}; one of the last is"), shown);
         if self.at <= last.sent + RECENTLY {
             return;
         }
@@ -205,8 +205,8 @@ impl<'a> FailedRun<'a> {
 
         let thread = last.sender.and_then(|it| self.trace.threads.all.get(&it.thread));
         if let Some(line) = thread.and_then(|thread| line_of(thread.spawned_at)) {
-            let words = "the thread that made the last call was started here".to_owned();
-            self.tell_timeless(last.from, words, Some(line));
+            let text = "the thread that made the last call was started here".to_owned();
+            self.tell_timeless(last.from, text, Some(line));
         }
     }
 
@@ -223,9 +223,9 @@ impl<'a> FailedRun<'a> {
                 && self.actions(call.to).any(is_its_save)
         };
         if let Some(call) = calls.iter().rfind(is_early) {
-            let words =
+            let text =
                 format!("{} saved its log for this call, and answered at once", self.name(call.to));
-            self.tell_exchange(&format!("{words}:"), call);
+            self.tell_exchange(&format!("{text}:"), call);
         }
     }
 
@@ -261,26 +261,26 @@ impl<'a> FailedRun<'a> {
         let (Some(before), Some(after)) = (got(step.number), got(step.number + 1)) else { return };
         let calls = self.calls_between(&arrival);
         if before < after && calls.iter().all(|call| call.answered().is_none_or(|at| after < at)) {
-            let words = format!(
+            let text = format!(
                 "{} asked beyond configuration {} before any answered call with {}, which had the shard",
                 self.group_name(step.from),
                 step.number,
                 self.group_name(arrival.from)
             );
-            self.tell(Party::Test, after, words, None);
+            self.tell(Party::Test, after, text, None);
         }
     }
 
     fn explain_missing_calls(&mut self, step: &Move) {
         let from = self.group_name(step.from);
         let to = self.group_name(step.to);
-        let words = format!(
+        let text = format!(
             "{from} and {to} have not called each other since configuration {}",
             step.number
         );
-        self.clue(&[M8, M2], Strength::Sign, &words);
+        self.clue(&[M8, M2], Strength::Sign, &text);
 
-        self.tell_final(Party::Test, words, None);
+        self.tell_final(Party::Test, text, None);
         let is_transfer = |call: &&Call| {
             let is_of_shards = |party: Party| {
                 let label = party.group().and_then(|it| self.notes.groups[it.0].label);
@@ -290,14 +290,14 @@ impl<'a> FailedRun<'a> {
         };
         let Some(other) = self.calls().rfind(is_transfer) else { return };
         let thread = other.sender.and_then(|it| self.trace.threads.all.get(&it.thread));
-        let words = format!(
+        let text = format!(
             "for another move, {} called {} at {}, in a thread that was started here",
             self.name(other.from),
             other.method,
             seconds(other.sent)
         );
         if let Some(line) = thread.and_then(|thread| line_of(thread.spawned_at)) {
-            self.tell(other.from, other.sent, words, Some(line));
+            self.tell(other.from, other.sent, text, Some(line));
         }
     }
 
@@ -314,10 +314,10 @@ impl<'a> FailedRun<'a> {
         let name = self.name(leader);
         let at = seconds(elected.sent);
         if self.trace.entries.keys().all(|(of, _, own)| (*of, *own) != (group, term)) {
-            let words = format!(
+            let text = format!(
                 "{name} has acted as the leader since {at}, and has sent no entry of its own term"
             );
-            self.tell(leader, elected.sent, words, None);
+            self.tell(leader, elected.sent, text, None);
         }
     }
 }

@@ -106,19 +106,19 @@ impl<'a> FailedRun<'a> {
         let Some(call) = last else { return };
         let lost = calls.iter().filter(|call| call.delivered.is_none() && !call.is_copy()).count();
         let client = operation.client;
-        let words = operation.request.to_string().replace('`', "");
+        let text = operation.request.to_string().replace('`', "");
         let opening = match calls.iter().filter(|call| !call.is_copy()).count() {
-            1 => format!("the request of client {client} for `{words}` is"),
+            1 => format!("the request of client {client} for `{text}` is"),
             count => format!(
-                "client {client} sent {count} requests for `{words}`, {lost} without a reply; the last answered one is"
+                "client {client} sent {count} requests for `{text}`, {lost} without a reply; the last answered one is"
             ),
         };
         self.tell_exchange(&opening, call);
         self.tell_end_of_wait(call);
         if is_without_log {
-            let words =
+            let text =
                 format!("{} sent no new entry while it handled this request", self.name(call.to));
-            self.tell_timeless(call.to, words.clone(), None);
+            self.tell_timeless(call.to, text.clone(), None);
             let is_its_save = |action: &ServerAction| {
                 matches!(action.kind, lab_trace::ActionKind::Saves(_))
                     && action.context.map(|it| it.thread) == call.handler
@@ -131,7 +131,7 @@ impl<'a> FailedRun<'a> {
             };
             let is_prompt = call.answered() < call.arrived.map(|at| at + AT_ONCE);
             if is_read || is_prompt {
-                self.clue(rules, Strength::Strong, &words);
+                self.clue(rules, Strength::Strong, &text);
             }
         }
         if !self.notes.groups.iter().any(|group| group.has_raft) {
@@ -218,13 +218,13 @@ impl<'a> FailedRun<'a> {
             if self.has_open_move(group) && self.follow_move(operation) {
                 return;
             }
-            let words = format!(
+            let text = format!(
                 "{name} acts as the leader, and client {} has not asked it recently",
                 operation.client
             );
             let is_sharded = !self.trace.configs.is_empty();
-            self.clue(if is_sharded { &[M11] } else { &[K7] }, Strength::Strong, &words);
-            return self.tell_exchange(&format!("{words}; it sends"), recent[recent.len() - 1]);
+            self.clue(if is_sharded { &[M11] } else { &[K7] }, Strength::Strong, &text);
+            return self.tell_exchange(&format!("{text}; it sends"), recent[recent.len() - 1]);
         }
         let answered =
             calls.iter().copied().filter(|call| call.to == leader && call.reply.is_some());
@@ -261,18 +261,18 @@ impl<'a> FailedRun<'a> {
         }
         let took = span(last.answered().unwrap_or_default() - last.arrived.unwrap_or_default());
         if let Some(index) = entry {
-            let words = format!(
+            let text = format!(
                 "{name} sent index {index} while it handled this request, which took {took}"
             );
 
-            return self.tell_timeless(last.to, words, None);
+            return self.tell_timeless(last.to, text, None);
         }
-        let mut words = format!("that took {took}, and {name} sent no new entry meanwhile");
+        let mut text = format!("that took {took}, and {name} sent no new entry meanwhile");
         if let Some(first) = answered.iter().find(|call| self.entry_during(call).is_some()) {
             let at = seconds(first.arrived.unwrap_or_default());
-            words += &format!("; it did when it got this operation at {at}");
+            text += &format!("; it did when it got this operation at {at}");
         }
-        self.tell_timeless(last.to, words, Line::passed(self.last_line_of_handler(last)));
+        self.tell_timeless(last.to, text, Line::passed(self.last_line_of_handler(last)));
     }
 
     /// Explains it if the last handlers have all given up on entries that were committed later.
@@ -291,11 +291,11 @@ impl<'a> FailedRun<'a> {
         }
         let (call, index) = tries[0];
         self.tell_exchange("one of the last requests to the leader is", call);
-        let words = format!(
+        let text = format!(
             "{} sent index {index} meanwhile, and a majority acknowledged it only after that answer",
             self.name(call.to)
         );
-        self.tell_timeless(call.to, words, None);
+        self.tell_timeless(call.to, text, None);
         self.tell_end_of_wait(call);
         self.blame_line(
             "HANDLER_GIVES_UP",
@@ -332,7 +332,7 @@ impl<'a> FailedRun<'a> {
         if let Some(group) = group.filter(|_| wait.operation != Wait::Lock) {
             let term = self.term_before(last.to, last.arrived.unwrap_or_default());
             let later = self.term_before(last.to, self.at);
-            let words = match self.entry_during(last) {
+            let text = match self.entry_during(last) {
                 _ if term < later => format!(
                     "{name} had shown term {term} when it got the request, and has shown term {later} since"
                 ),
@@ -342,7 +342,7 @@ impl<'a> FailedRun<'a> {
                 }
                 None => format!("{name} has sent no new entry since the request came"),
             };
-            self.tell_timeless(last.to, words, None);
+            self.tell_timeless(last.to, text, None);
         }
         self.tell_first(last.to, waits, line_of(wait.place));
     }

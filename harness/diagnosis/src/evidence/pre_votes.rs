@@ -48,8 +48,8 @@ impl<'a> FailedRun<'a> {
             self.tell_trigger(server, trigger);
         }
         let term = stood.rpc.term().unwrap_or_default();
-        let words = format!("at {}, {name} asked for votes in term {term}", seconds(stood.sent));
-        self.tell(server, stood.sent, words, self.sending_line(stood));
+        let text = format!("at {}, {name} asked for votes in term {term}", seconds(stood.sent));
+        self.tell(server, stood.sent, text, self.sending_line(stood));
 
         let is_obeyed_late = |it: &&Call| {
             (it.from, it.rpc) == (server, stood.rpc)
@@ -66,9 +66,8 @@ impl<'a> FailedRun<'a> {
         } else if let Some(Trigger::Request(order)) = trigger
             && self.trace.calls[order].is_copy()
         {
-            let words =
-                format!("{name} started an election after an old request had arrived again");
-            self.tell_timeless(server, words, None);
+            let text = format!("{name} started an election after an old request had arrived again");
+            self.tell_timeless(server, text, None);
             self.advise(T1, "ignore a TimeoutNow request from an earlier term");
         } else if self.calls().all(|it| it.rpc != Rpc::PreVote) {
             self.clue(&[Q1], Strength::Strong, "no request of this run is named as a pre-vote");
@@ -82,9 +81,9 @@ impl<'a> FailedRun<'a> {
             if self.has_fixed_voters(group) && !self.quorum(group).is_reached_by(1 + count) {
                 let peers = counted(count, "peer", "peers");
                 let time = span(TIMEOUT_MAX);
-                let words =
+                let text =
                     format!("only {peers} had granted {name} a pre-vote in the {time} before");
-                self.tell_timeless(server, words, None);
+                self.tell_timeless(server, text, None);
             }
         }
     }
@@ -93,9 +92,9 @@ impl<'a> FailedRun<'a> {
     fn explain_answer_to_pre_vote(&mut self, call: &Call) {
         self.tell_exchange(&format!("{} asked with", self.name(call.from)), call);
         if self.has_changed_voter(call) {
-            let words =
+            let text =
                 format!("{} saved a new state while it handled a pre-vote", self.name(call.to));
-            self.tell_timeless(call.to, words, None);
+            self.tell_timeless(call.to, text, None);
         } else if let Some(time) = self.had_leader(call.to, call.arrived) {
             let voter = self.name(call.to);
             let time = span(time);
@@ -203,14 +202,14 @@ impl<'a> FailedRun<'a> {
         let silence = self.time_without_leader(shown.to, shown.sent).unwrap_or(shown.sent);
         let last_of = |sender| answered.clone().rfind(|it| it.from == sender);
         if has_won {
-            let words =
+            let text =
                 format!("{name} has received `vote_granted` from enough servers for a majority");
-            self.tell_timeless(server, words, self.resuming_line(shown));
+            self.tell_timeless(server, text, self.resuming_line(shown));
         } else if own_term < its_term && asked_term <= Some(its_term) {
             if reply.term == Some(its_term) {
-                let words =
+                let text =
                     format!("{voter} has shown term {its_term}, and {name} asks for no later one");
-                self.tell_timeless(server, words, self.resuming_line(shown));
+                self.tell_timeless(server, text, self.resuming_line(shown));
             }
         } else if let Some((pre_vote, held)) = [server, shown.to]
             .into_iter()
@@ -218,16 +217,16 @@ impl<'a> FailedRun<'a> {
             .find_map(|it| Some((it, self.understated_term(it)?)))
         {
             let sender = self.name(pre_vote.from);
-            let request = pre_vote.request_in_words();
-            let words =
+            let request = pre_vote.describe_request();
+            let text =
                 format!("{sender} has shown an entry of term {held}, and later sent {request}");
-            self.tell_timeless(pre_vote.from, words, None);
+            self.tell_timeless(pre_vote.from, text, None);
         } else if TIMEOUT_MAX < silence {
-            let words = format!(
+            let text = format!(
                 "{voter} refused, and had sent or accepted no AppendEntries for {}",
                 span(silence)
             );
-            self.tell_timeless(shown.to, words, None);
+            self.tell_timeless(shown.to, text, None);
         }
         true
     }

@@ -49,13 +49,13 @@ impl FailedRun<'_> {
         let Some(newest) = leading.rev().max_by_key(|it| it.rpc.term()) else { return };
         let leader = self.name(newest.from);
         let term = newest.rpc.term().unwrap_or_default();
-        let words = format!(
+        let text = format!(
             "at {}, {leader} first sent as the leader of term {term}",
             seconds(newest.sent)
         );
-        self.tell(newest.from, newest.sent, words, None);
-        let words = format!("index {index} was first applied at {}", seconds(delivery.at));
-        self.tell(delivery.by, delivery.at, words, None);
+        self.tell(newest.from, newest.sent, text, None);
+        let text = format!("index {index} was first applied at {}", seconds(delivery.at));
+        self.tell(delivery.by, delivery.at, text, None);
 
         let own_term = self.term_before(server, self.at);
         // A leader that is the only voter may send nothing, so only its commands show it.
@@ -93,12 +93,12 @@ impl FailedRun<'_> {
             let reads =
                 self.waiting_threads(server).into_iter().filter(|it| it.name == "confirm_read");
             if let Some(wait) = reads.filter_map(|it| it.waits.as_ref()).min_by_key(|it| it.since) {
-                let words = format!(
+                let text = format!(
                     "a read of {} has waited since {}",
                     self.name(server),
                     seconds(wait.since)
                 );
-                self.tell(server, wait.since, words, line_of(wait.place));
+                self.tell(server, wait.since, text, line_of(wait.place));
             }
         }
     }

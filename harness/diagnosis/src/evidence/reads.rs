@@ -30,7 +30,7 @@ impl FailedRun<'_> {
             is_first_try
                 && !self.quorum(group).is_reached_by(self.holder_count(call.to, *index, at))
         };
-        let (rules, words): (&[_], _) = if let Some(index) =
+        let (rules, text): (&[_], _) = if let Some(index) =
             self.entry_during(call).filter(is_minority)
         {
             (
@@ -60,8 +60,8 @@ impl FailedRun<'_> {
         } else {
             return false;
         };
-        self.clue(rules, Strength::Strong, &words);
-        self.tell_timeless(call.to, words, None);
+        self.clue(rules, Strength::Strong, &text);
+        self.tell_timeless(call.to, text, None);
         true
     }
 
@@ -89,9 +89,9 @@ impl FailedRun<'_> {
                 && !writes().any(|(key, own)| key == input.key && own.contains(text))
         };
         if let Some((key, text)) = writes().find(is_foreign) {
-            let words = format!("the reply has `{text}`, which was written to key `{key}`");
-            self.clue(&[K2], Strength::Strong, &words);
-            self.tell_timeless(call.to, words, None);
+            let message = format!("the reply has `{text}`, which was written to key `{key}`");
+            self.clue(&[K2], Strength::Strong, &message);
+            self.tell_timeless(call.to, message, None);
             return true;
         }
 
@@ -135,11 +135,11 @@ impl FailedRun<'_> {
         };
         let is_seen = |query: &Query| query.by.group() == Some(copy.group);
         if self.trace.queries.iter().any(is_seen) && !self.trace.queries.iter().any(gives_key) {
-            let words = format!(
+            let text = format!(
                 "{} logged the write before it had received a configuration that gives it the shard",
                 self.group_name(copy.group)
             );
-            self.tell_timeless(copy.entry.by, words, None);
+            self.tell_timeless(copy.entry.by, text, None);
         }
     }
 
@@ -165,10 +165,10 @@ impl FailedRun<'_> {
             seconds(step.at)
         );
         if leaves.is_some() && number <= known {
-            let words = format!(
+            let text = format!(
                 "{name} logged the write after it had received configuration {number}, which takes the shard away"
             );
-            self.tell_timeless(copy.entry.by, words, None);
+            self.tell_timeless(copy.entry.by, text, None);
         }
         self.tell(Party::Test, step.at, moved, None);
     }
@@ -194,17 +194,17 @@ impl FailedRun<'_> {
         };
         let Some(action) = self.trace.actions.iter().find(restores) else { return false };
         let how = if action.kind == ActionKind::Restarts { "restarted" } else { "got a snapshot" };
-        let words = format!(
+        let text = format!(
             "{} {how} after that write, at {}, and acted as a leader later",
             self.name(action.by),
             seconds(action.at)
         );
-        self.clue(&[K8, M9], Strength::Sign, &words);
+        self.clue(&[K8, M9], Strength::Sign, &text);
         let mut line = Line::default();
         if let ActionKind::Answers(call) = action.kind {
             line = self.line_in(self.section_of_service(call), line);
         }
-        self.tell(action.by, action.at, words, line);
+        self.tell(action.by, action.at, text, line);
         true
     }
 }

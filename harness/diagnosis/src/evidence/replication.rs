@@ -47,12 +47,12 @@ impl<'a> FailedRun<'a> {
         let name = self.name(leader);
         let (holders, lacking): (Vec<Party>, Vec<Party>) =
             servers.iter().partition(|it| self.acknowledgement(journey, **it).is_some());
-        let words = format!(
+        let text = format!(
             "{name} acts as the leader of term {term}, with {}; index {index} has {}",
             counted(servers.len(), "connected follower", "connected followers"),
             counted(holders.len(), "acknowledgement", "acknowledgements")
         );
-        self.tell_timeless(leader, words, None);
+        self.tell_timeless(leader, text, None);
         let announced = self.commit_of(group);
         let has_majority = self.quorum(group).is_reached_by(holders.len() + 1);
         if has_majority && announced < index {
@@ -62,10 +62,10 @@ impl<'a> FailedRun<'a> {
         } else if let Some(follower) = servers.iter().find(|it| self.delivered(**it) < index) {
             self.explain_unannounced(journey, *follower);
         } else if !self.notes.has_clients && self.delivered(leader) < index {
-            let words = format!(
+            let text = format!(
                 "{name} has announced commit index {announced}, and has not applied index {index}"
             );
-            self.tell_timeless(leader, words, None);
+            self.tell_timeless(leader, text, None);
             self.tell_applier(leader, journey.since);
         }
     }
@@ -168,12 +168,12 @@ impl<'a> FailedRun<'a> {
         // The paper's reply to a snapshot has no field that says whether the follower has taken it.
         let verb = if first.rpc.is_snapshot() { "answered" } else { "accepted" };
         let count = news.iter().filter(|(_, call)| call.method == first.method).count();
-        let words = format!(
+        let text = format!(
             "it has {verb} {} of {} with a commit beyond index {delivered}, and has applied nothing beyond it",
             counted(count, "call", "calls"),
             first.method
         );
-        self.tell_timeless(server, words, None);
+        self.tell_timeless(server, text, None);
         let saves_it = |action: &ServerAction| {
             action.kind == ActionKind::Saves(SaveChange::Snapshot)
                 && first.arrived <= Some(action.at)
@@ -207,18 +207,18 @@ impl<'a> FailedRun<'a> {
         let Some(wait) = &report.waits else { return };
         let name = self.name(server);
         let verb = wait.verb();
-        let words =
+        let text =
             format!("thread '{}' of {name} {verb} since {}", report.name, seconds(wait.since));
-        self.tell_final(server, words, line_of(wait.place));
+        self.tell_final(server, text, line_of(wait.place));
         let before_wait = |gap: &&Gap| gap.thread == report.number && since <= gap.at;
         if let Some(gap) = self.trace.threads.gaps.iter().rfind(before_wait)
             && Self::waits_for_news(wait.operation)
         {
-            let words = format!(
+            let text = format!(
                 "thread '{}' of {name} took a lock twice before it waited, and another thread took one in between",
                 report.name
             );
-            self.tell_final(server, words, line_of(gap.second));
+            self.tell_final(server, text, line_of(gap.second));
         }
     }
 
@@ -228,9 +228,8 @@ impl<'a> FailedRun<'a> {
         let Some(last) = acknowledgements.max_by_key(|call| call.delivered) else { return };
         self.tell_exchange("the last acknowledgement came for", last);
         let name = self.name(journey.leader);
-        let words =
-            format!("{name} got that reply, and has sent no commit index above {announced}");
-        self.tell_timeless(journey.leader, words, self.resuming_line(last));
+        let text = format!("{name} got that reply, and has sent no commit index above {announced}");
+        self.tell_timeless(journey.leader, text, self.resuming_line(last));
         self.tell_dropped_reply(last);
     }
 
@@ -238,11 +237,11 @@ impl<'a> FailedRun<'a> {
     fn tell_dropped_reply(&mut self, call: &Call) {
         let took = call.delivered.unwrap_or(call.sent) - call.sent;
         if LATE < took && call.resumed_at.is_none() {
-            let words = format!(
+            let text = format!(
                 "that reply took {}, and the thread that got it has taken no lock and woken nobody since",
                 span(took)
             );
-            self.tell_timeless(call.from, words, self.sending_line(call));
+            self.tell_timeless(call.from, text, self.sending_line(call));
         }
     }
 
@@ -257,12 +256,12 @@ impl<'a> FailedRun<'a> {
         let refusals: Vec<&Call> =
             answered.iter().rev().copied().take_while(|it| !it.is_accepted()).collect();
         let Some(last) = recent.last().filter(|last| self.at < last.sent + 2 * TIMEOUT) else {
-            let words =
+            let text =
                 format!("{leader} has recently sent no AppendEntries and no snapshot to {name}");
             return match all.last() {
                 Some(last) => {
                     self.tell_exchange(&format!("the last request of {leader} to {name} is"), last);
-                    self.tell_timeless(journey.leader, words, self.sending_line(last));
+                    self.tell_timeless(journey.leader, text, self.sending_line(last));
                 }
                 None => self.tell_timeless(
                     journey.leader,
@@ -279,7 +278,7 @@ impl<'a> FailedRun<'a> {
             return self.explain_refusals(journey, &refusals);
         }
         let count = recent.iter().filter(|call| Some(journey.index) <= call.rpc.last()).count();
-        let words = format!(
+        let text = format!(
             "since {}, {leader} has sent {} to {name}, {count} of them with index {}",
             seconds(journey.since),
             counted(recent.len(), "request", "requests"),
@@ -288,14 +287,14 @@ impl<'a> FailedRun<'a> {
         if let Some(answered) = answered.last() {
             self.tell_exchange("the last answered request is", answered);
         }
-        self.tell_timeless(journey.leader, words, self.sending_line(last));
+        self.tell_timeless(journey.leader, text, self.sending_line(last));
         // A leader that repeats entries which the follower has accepted has learned nothing from the reply.
         if let [.., earlier, latest] = answered[..]
             && earlier.rpc.last() == latest.rpc.last()
             && !latest.rpc.is_heartbeat()
         {
-            let words = format!("{leader} got that reply, and one for the same index before it");
-            self.tell_timeless(journey.leader, words, self.resuming_line(latest));
+            let text = format!("{leader} got that reply, and one for the same index before it");
+            self.tell_timeless(journey.leader, text, self.resuming_line(latest));
         }
     }
 
@@ -315,7 +314,7 @@ impl<'a> FailedRun<'a> {
             last.raft_reply().and_then(|it| it.term).filter(|term| journey.term < *term);
         let has_snapshot =
             self.actions(last.to).any(|it| it.kind == ActionKind::Saves(SaveChange::Snapshot));
-        let words = match (later_term, &tried[..]) {
+        let text = match (later_term, &tried[..]) {
             (Some(term), _) => {
                 format!("{leader} got a reply of term {term}, and has not shown that term")
             }
@@ -328,18 +327,18 @@ impl<'a> FailedRun<'a> {
                 format!("{leader} goes back one index for each refusal")
             }
             (_, [newest, ..]) if refusals.get(3).and_then(prev) == Some(*newest) => {
-                let words =
+                let text =
                     format!("{leader} tries previous index {newest} again after each refusal");
                 match self.highest_offer(journey, last.to).filter(|offer| offer < newest) {
                     Some(offer) => {
-                        format!("{words}, although it has sent {name} only up to index {offer}")
+                        format!("{text}, although it has sent {name} only up to index {offer}")
                     }
-                    None => words,
+                    None => text,
                 }
             }
             _ => return,
         };
-        self.tell_timeless(journey.leader, words, self.resuming_line(last));
+        self.tell_timeless(journey.leader, text, self.resuming_line(last));
         self.tell_dropped_reply(last);
     }
 
@@ -357,12 +356,12 @@ impl<'a> FailedRun<'a> {
         let requests = self.requests(journey, follower);
         let tells = |call: &&Call| journey.index <= call.rpc.confirmed() && call.is_accepted();
         let Some(last) = requests.last().filter(|_| !requests.iter().any(tells)) else { return };
-        let words = format!(
+        let text = format!(
             "{} has accepted no request that commits index {}",
             self.name(follower),
             journey.index
         );
-        self.tell_exchange(&format!("{words}; the last one is"), last);
+        self.tell_exchange(&format!("{text}; the last one is"), last);
     }
 }
 

@@ -36,15 +36,15 @@ impl<'a> FailedRun<'a> {
             }
         }
         self.sort_changes(&mut changes);
-        let words = format!("at {}, {name} restarted", seconds(at));
-        let fact = Fact { at_us: Some(micros(at)), ..self.fact(server, words, line.into()) };
+        let text = format!("at {}, {name} restarted", seconds(at));
+        let fact = Fact { at_us: Some(micros(at)), ..self.fact(server, text, line.into()) };
         self.timeline.add(Some(at), with_changes(fact, changes));
         let contents = saved.map_or(String::new(), |saved| format!(", and had {saved}"));
-        let words = match self.last_save(server, at) {
+        let text = match self.last_save(server, at) {
             Some(save) => format!("the last save of {name} was at {}{contents}", seconds(save.at)),
             None => format!("{name} had never saved anything"),
         };
-        self.tell_timeless(server, words, None);
+        self.tell_timeless(server, text, None);
     }
 
     /// Tells a restart that has not restored what was saved. Returns a line of `make`.

@@ -224,7 +224,7 @@ impl FailedRun<'_> {
                     [gap.first, gap.second, gap.other].map(line_of)
                 && are_of_one_crate(&first, &second)
             {
-                let words = format!(
+                let text = format!(
                     "a thread of {name} took a lock at {first}, and at {} again at {second}; another \
                      thread took one at {other} in between",
                     seconds(gap.at)
@@ -235,8 +235,8 @@ impl FailedRun<'_> {
                     Some(Trigger::Timer(..)) => L2,
                     _ => L3,
                 };
-                self.clue(&[rule], Strength::Strong, &words);
-                self.tell(server, gap.at, words, Some(first));
+                self.clue(&[rule], Strength::Strong, &text);
+                self.tell(server, gap.at, text, Some(first));
                 return;
             }
         }

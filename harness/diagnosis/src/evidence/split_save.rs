@@ -35,11 +35,11 @@ impl FailedRun<'_> {
             return;
         };
         self.tell_action(last);
-        let words = format!(
+        let text = format!(
             "this code saves a snapshot and its state one after the other, and {} crashed in between",
             self.name(server)
         );
-        self.tell_timeless(server, words, second.context.and_then(|it| line_of(it.place)));
+        self.tell_timeless(server, text, second.context.and_then(|it| line_of(it.place)));
         self.timeline.settle();
     }
 }

@@ -31,14 +31,14 @@ impl<'a> FailedRun<'a> {
             return;
         };
         self.evidence.has_wrong_step = true;
-        let words = format!(
+        let text = format!(
             "`{}` of {} {} since {}",
             call.name,
             self.name(server),
             wait.verb(),
             seconds(wait.since)
         );
-        self.tell_first(server, words, Some(line.clone()));
+        self.tell_first(server, text, Some(line.clone()));
         if let Some(needed) = self.needed_thread(call) {
             // That thread has the bug, so its line is quoted first.
             return self.tell_needed_thread(server, needed);
@@ -59,12 +59,12 @@ impl<'a> FailedRun<'a> {
 
     fn tell_needed_thread(&mut self, server: Party, needed: &ThreadReport) {
         let Some(wait) = &needed.waits else { return };
-        let words = format!(
+        let text = format!(
             "it needs thread '{}', which {} since {}",
             needed.name,
             wait.verb(),
             seconds(wait.since)
         );
-        self.tell_final(server, words, line_of(wait.place));
+        self.tell_final(server, text, line_of(wait.place));
     }
 }

@@ -57,8 +57,8 @@ impl<'a> FailedRun<'a> {
         };
         self.tell_action(answer);
         if let Some(step) = history.steps().last().filter(|it| 1 < it.voters.sets.len()) {
-            let words = format!("the voters have been joint since {}", seconds(step.at));
-            self.tell_timeless(leader, words, None);
+            let text = format!("the voters have been joint since {}", seconds(step.at));
+            self.tell_timeless(leader, text, None);
             self.advise(
                 J3,
                 "each leader that finds a committed joint configuration in its log appends the new configuration",
@@ -83,11 +83,11 @@ impl<'a> FailedRun<'a> {
         let name = self.name(best.from);
         let own = asked.clone().filter(|it| it.from == best.from);
         let peers = numbers(own.clone().map(|it| it.to));
-        let words = format!(
+        let text = format!(
             "in the last {}, {name} has asked {peers:?} for votes or pre-votes",
             span(TIMEOUT_MAX)
         );
-        self.tell_timeless(best.from, words, self.sending_line(best));
+        self.tell_timeless(best.from, text, self.sending_line(best));
 
         if let Some(refused) = own.clone().rfind(|it| is_granted(it) == Some(false)) {
             self.tell_exchange("the last refused request is", refused);
@@ -111,10 +111,10 @@ impl<'a> FailedRun<'a> {
                 && self.trace.targets.last().is_some_and(|target| target.contains(peer))
         };
         if let Some(newcomer) = peers.iter().find(is_absent_newcomer) {
-            let words = format!(
+            let text = format!(
                 "{name} asks server {newcomer} in vain, and the last applied configuration lacks server {newcomer}"
             );
-            self.tell_timeless(best.from, words, None);
+            self.tell_timeless(best.from, text, None);
         } else if is_quorum(&friends, voters) {
             let reason = format!(
                 "{name} and those that said yes are {friends:?}, a quorum of {}",
@@ -153,7 +153,7 @@ impl<'a> FailedRun<'a> {
                     self.name(refused.to),
                     in_words(voters)
                 ),
-                |it| it.in_words(),
+                |it| it.describe(),
             );
             self.clue(
                 &[J6],

@@ -42,7 +42,8 @@ impl FailedRun<'_> {
     }
 
     pub(super) fn caller(&self, call: &Call) -> String {
-        call.player.map_or_else(|| self.name(call.from), |it| format!("the test as server {it}"))
+        call.scripted_peer
+            .map_or_else(|| self.name(call.from), |it| format!("the test as server {it}"))
     }
 
     /// The line at which the request was sent.
@@ -70,22 +71,22 @@ impl FailedRun<'_> {
 
     /// Tells a request and its reply. `opening` is the beginning of the sentence.
     pub(super) fn tell_exchange(&mut self, opening: &str, call: &Call) {
-        let request = call.request_in_words();
-        let words = format!("{opening} {request}, sent at {}", seconds(call.sent));
+        let request = call.describe_request();
+        let text = format!("{opening} {request}, sent at {}", seconds(call.sent));
         // The line that sends an answered request of Raft has done its job.
         let line = if call.raft_reply().is_some() { None } else { self.sending_line(call) };
-        self.tell(call.from, call.sent, words, line);
+        self.tell(call.from, call.sent, text, line);
         if let Some(at) = call.answered() {
             let server = self.name(call.to);
-            let reply = call.reply_in_words();
+            let reply = call.describe_reply();
             let lost = if call.delivered.is_none() { "; this reply has not arrived" } else { "" };
-            let words = format!("{server} answered {reply} at {}{lost}", seconds(at));
+            let text = format!("{server} answered {reply} at {}{lost}", seconds(at));
             // So has a follower that takes its entries, when the trail follows their sender.
             let is_taken = call.rpc.last().is_some() && call.is_accepted();
             self.tell(
                 call.to,
                 at,
-                words,
+                text,
                 if is_taken { Line::default() } else { self.handling_line(call) },
             );
         }
@@ -99,38 +100,38 @@ impl FailedRun<'_> {
     /// The same, with another line than that of the trigger if there is one.
     pub(super) fn tell_trigger_at(&mut self, server: Party, trigger: Trigger, other: Option<Line>) {
         let name = self.name(server);
-        let (at, words, line) = match trigger {
+        let (at, text, line) = match trigger {
             Trigger::Request(call) => {
                 let call = &self.trace.calls[call];
                 let at = call.arrived.unwrap_or(call.sent);
-                let mut words =
-                    format!("{name} got {} from {}", call.request_in_words(), self.caller(call));
+                let mut text =
+                    format!("{name} got {} from {}", call.describe_request(), self.caller(call));
                 if call.is_copy() {
-                    words += " again";
+                    text += " again";
                 }
                 if LATE < at - call.sent {
-                    words += &format!(", {} after it was sent", span(at - call.sent));
+                    text += &format!(", {} after it was sent", span(at - call.sent));
                 }
-                (at, words, self.handling_line(call))
+                (at, text, self.handling_line(call))
             }
             Trigger::Reply(call) => {
                 let call = &self.trace.calls[call];
                 let peer = self.name(call.to);
-                let request = call.request_in_words();
+                let request = call.describe_request();
                 let Some(at) = call.delivered else {
-                    let words = format!(
+                    let text = format!(
                         "{name} got no reply from {peer} to {request}, sent at {}",
                         seconds(call.sent)
                     );
                     let line = other.unwrap_or_else(|| self.resuming_line(call));
-                    return self.tell(server, call.sent, words, line);
+                    return self.tell(server, call.sent, text, line);
                 };
-                let reply = call.reply_in_words();
+                let reply = call.describe_reply();
                 let age = span(at - call.sent);
-                let words = format!(
+                let text = format!(
                     "{name} got the reply {reply} from {peer}, {age} after it sent {request}"
                 );
-                (at, words, self.resuming_line(call))
+                (at, text, self.resuming_line(call))
             }
             Trigger::Timer(place, at) => {
                 let line = self.with_first_sections(line_of(place).into(), |it| it == trigger);
@@ -139,24 +140,24 @@ impl FailedRun<'_> {
             Trigger::Test(thread) => {
                 let called = self.trace.threads.all.get(&thread);
                 let Some(called) = called.filter(|it| it.name != "make") else { return };
-                let words = format!("the test called `{}` of {name}", called.name);
+                let text = format!("the test called `{}` of {name}", called.name);
                 let line = Line::passed(self.trace.line_of_thread(thread));
                 let line =
                     other.unwrap_or_else(|| self.with_sections(line, thread, |it| it == trigger));
-                let fact = self.fact(server, words, line);
+                let fact = self.fact(server, text, line);
                 return self.timeline.add(called.first_lock, fact);
             }
         };
-        let mut words = format!("at {}, {words}", seconds(at));
+        let mut text = format!("at {}, {text}", seconds(at));
         let mut acted = at;
         // Other steps may overtake a stalled thread, and the trail has the order of their effects.
         if let Some(began) = self.first_write_after(trigger)
             && at + LATE < began
         {
-            words += &format!(", and acted on it at {}", seconds(began));
+            text += &format!(", and acted on it at {}", seconds(began));
             acted = began;
         }
-        self.tell(server, acted, words, other.unwrap_or(line));
+        self.tell(server, acted, text, other.unwrap_or(line));
     }
 
     /// Whether all saves pass through one helper, whose line then says nothing about any of them.
@@ -173,15 +174,15 @@ impl FailedRun<'_> {
             line = Line::default();
         }
         line = self.line_in(self.section_of(action), line);
-        let words = match action.kind {
+        let text = match action.kind {
             ActionKind::Sends(call) => {
                 let call = &self.trace.calls[call];
-                format!("sent {} to {}", call.request_in_words(), self.name(call.to))
+                format!("sent {} to {}", call.describe_request(), self.name(call.to))
             }
             ActionKind::Answers(call) => {
                 let call = &self.trace.calls[call];
                 line = self.handling_line(call);
-                format!("answered {}", call.reply_in_words())
+                format!("answered {}", call.describe_reply())
             }
             ActionKind::Delivers(index) => format!("applied index {index}"),
             ActionKind::DeliversSnapshot(index) => {
@@ -220,7 +221,7 @@ impl FailedRun<'_> {
             }
             ActionKind::Restarts => return self.tell_restart(action.by, action.at, None),
         };
-        let words = format!("at {}, {} {words}", seconds(action.at), self.name(action.by));
-        self.tell(action.by, action.at, words, line);
+        let text = format!("at {}, {} {text}", seconds(action.at), self.name(action.by));
+        self.tell(action.by, action.at, text, line);
     }
 }

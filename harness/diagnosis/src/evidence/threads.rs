@@ -52,12 +52,12 @@ impl<'a> FailedRun<'a> {
             }
         }
         let Some((at, server, place, name)) = ended.into_iter().min() else { return };
-        let words = format!(
+        let text = format!(
             "thread '{name}' of {} has ended; it was last seen at {}",
             self.name(server),
             seconds(at)
         );
-        self.tell_final(server, words, line_of(place));
+        self.tell_final(server, text, line_of(place));
         self.blame_line(
             "THREAD_ENDED",
             "if that thread must run as long as its server, look for a `return`, `break` or `?` that ends its loop",
@@ -77,9 +77,9 @@ impl<'a> FailedRun<'a> {
         });
         if let Some((name, machine, wait)) = lost {
             let verb = wait.verb();
-            let words =
+            let text =
                 format!("thread '{name}' of {machine} holds a lock that another needs, and {verb}");
-            self.tell_final(Party::Test, words, line_of(wait.place));
+            self.tell_final(Party::Test, text, line_of(wait.place));
         }
     }
 
@@ -109,7 +109,7 @@ impl<'a> FailedRun<'a> {
         let name = self.name(call.to);
         match call.handler.and_then(|it| threads.get(&it)?.wait_end) {
             Some(WaitEnd::Woken(waker, at)) => {
-                let words = format!(
+                let text = format!(
                     "at {}, thread '{}' of {name} woke the handler of that request",
                     seconds(at),
                     threads[&waker.thread].name
@@ -120,12 +120,12 @@ impl<'a> FailedRun<'a> {
                     .sections_of_thread(waker.thread, at, lock.as_deref())
                     .rfind(|section| *section < waker.section_count);
                 let line = self.line_in(section, Line::passed(lock));
-                self.tell(call.to, at, words, line);
+                self.tell(call.to, at, text, line);
             }
             Some(WaitEnd::Timeout(place, length)) => {
-                let words =
+                let text =
                     format!("a wait of its handler on {name} ran out after {}", span(length));
-                self.tell_timeless(call.to, words, line_of(place));
+                self.tell_timeless(call.to, text, line_of(place));
             }
             None => {}
         }
@@ -136,7 +136,7 @@ impl<'a> FailedRun<'a> {
         let Some(passed) = &self.trace.timeouts_if_passed else { return };
         for (place, here, there) in self.trace.threads.timeouts.unlike(passed) {
             let Some(line) = line_of(place) else { continue };
-            let words = format!(
+            let text = format!(
                 "a timeout of {} ran out in {} of {} waits, and in {} of {} in the run that passes",
                 span(here.length),
                 here.timeout_count,
@@ -144,7 +144,7 @@ impl<'a> FailedRun<'a> {
                 there.timeout_count,
                 there.count
             );
-            self.tell_final(Party::Test, words, Some(line));
+            self.tell_final(Party::Test, text, Some(line));
         }
     }
 
@@ -181,12 +181,12 @@ impl<'a> FailedRun<'a> {
             if places.len() <= THREADS_MAX {
                 let verb = wait.verb();
                 let since = seconds(wait.since);
-                let words = format!(
+                let text = format!(
                     "thread '{}' of {} {verb} since {since}",
                     thread.name,
                     self.name(party)
                 );
-                self.tell_final(party, words, line_of(wait.place));
+                self.tell_final(party, text, line_of(wait.place));
             }
         }
         if let Some(blocked) = threads.first().filter(|thread| !is_idle(thread)) {

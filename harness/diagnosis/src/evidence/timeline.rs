@@ -60,11 +60,11 @@ mod tests {
     #[test]
     fn sentences_follow_the_time_and_lines_follow_the_search() {
         let mut timeline = Timeline::default();
-        for (at, words) in
+        for (at, text) in
             [(Some(9), "effect"), (Some(2), "cause"), (None, "remark"), (Some(2), "cause")]
         {
             let fact =
-                Fact { words: words.to_owned(), source: Some(words.to_owned()), ..Fact::default() };
+                Fact { words: text.to_owned(), source: Some(text.to_owned()), ..Fact::default() };
             timeline.add(at.map(Duration::from_secs), fact);
         }
         let (trail, focus) = timeline.finish();
@@ -75,9 +75,9 @@ mod tests {
     #[test]
     fn a_settled_trail_takes_only_later_events_and_keeps_its_focus() {
         let mut timeline = Timeline::default();
-        for (at, words) in [(5, "cause"), (2, "innocent"), (9, "effect")] {
+        for (at, text) in [(5, "cause"), (2, "innocent"), (9, "effect")] {
             let fact =
-                Fact { words: words.to_owned(), source: Some(words.to_owned()), ..Fact::default() };
+                Fact { words: text.to_owned(), source: Some(text.to_owned()), ..Fact::default() };
             timeline.add(Some(Duration::from_secs(at)), fact);
             timeline.settle();
         }

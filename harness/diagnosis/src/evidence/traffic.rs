@@ -28,12 +28,12 @@ impl FailedRun<'_> {
             self.tell_trigger(largest.from, sender.trigger);
         }
         let time = span(calls[0].sent.saturating_sub(calls[calls.len() - 1].sent));
-        let words = format!(
+        let text = format!(
             "one line sent {} of the last {} requests within {time}",
             calls.len(),
             recent.len()
         );
         self.tell_exchange("a large one of the last requests is", largest);
-        self.tell_timeless(largest.from, words, self.sending_line(largest));
+        self.tell_timeless(largest.from, text, self.sending_line(largest));
     }
 }

@@ -51,8 +51,8 @@ impl FailedRun<'_> {
             self.tell_trigger(target, sender.trigger);
         }
         if first.rpc == Rpc::PreVote {
-            let words = format!("at {}, {name} began with a pre-vote", seconds(first.sent));
-            self.tell(target, first.sent, words, self.sending_line(first));
+            let text = format!("at {}, {name} began with a pre-vote", seconds(first.sent));
+            self.tell(target, first.sent, text, self.sending_line(first));
         } else if let Some(refused) =
             later.find(|it| it.rpc == first.rpc && it.reply.is_some() && !it.is_accepted())
         {
@@ -75,13 +75,13 @@ impl FailedRun<'_> {
         if let (Some(accepted), Some(held)) = (accepted, held)
             && held < accepted
         {
-            let words = format!(
+            let text = format!(
                 "{} had accepted index {accepted}, and sent {} when the replies of {} covered only index {held}",
                 self.name(order.from),
                 order.method,
                 self.name(order.to)
             );
-            self.tell(order.from, order.sent, words, self.sending_line(order));
+            self.tell(order.from, order.sent, text, self.sending_line(order));
         }
     }
 
@@ -99,22 +99,22 @@ impl FailedRun<'_> {
             return false;
         };
         self.tell_transfer(asked);
-        let words = format!(
+        let text = format!(
             "{} still sends as a leader, and has accepted no command since that call",
             self.name(leader)
         );
-        self.tell_timeless(leader, words, None);
+        self.tell_timeless(leader, text, None);
         true
     }
 
     fn tell_transfer(&mut self, asked: &ServerAction) {
         let line = asked.context.and_then(|it| self.trace.line_of_thread(it.thread));
-        let words = format!(
+        let text = format!(
             "at {}, the test called `transfer_leadership` of {}",
             seconds(asked.at),
             self.name(asked.by)
         );
-        self.tell(asked.by, asked.at, words, Line::passed(line));
+        self.tell(asked.by, asked.at, text, Line::passed(line));
     }
 
     fn accepted_since(&self, asked: &ServerAction) -> usize {

@@ -30,7 +30,7 @@ impl<'a> FailedRun<'a> {
         let all = self.servers(group);
         if self.has_fixed_voters(group) && !self.quorum(group).is_reached_by(votes.len() + 1) {
             let count = counted(votes.len(), "vote", "votes");
-            let words = format!(
+            let text = format!(
                 "{} acts as the leader of term {term} with {count} besides its own, of {} servers",
                 self.name(server),
                 all.len()
@@ -40,7 +40,7 @@ impl<'a> FailedRun<'a> {
                 .max_by_key(|it| it.delivered)
                 .map(|it| self.resuming_line(it))
                 .unwrap_or_default();
-            return self.tell_timeless(server, words, line);
+            return self.tell_timeless(server, text, line);
         }
         let has_another = |vote: &&&Call| {
             let others = all.iter().filter(|other| **other != server);

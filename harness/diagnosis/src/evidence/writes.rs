@@ -80,7 +80,7 @@ impl<'a> FailedRun<'a> {
                 && let Some(index) = self.entry_during(call)
             {
                 let arrived = call.arrived.unwrap_or_default();
-                let mut words = format!(
+                let mut text = format!(
                     "at {}, {} got `{}` of client {} again, and sent index {index} meanwhile",
                     seconds(arrived),
                     self.name(call.to),
@@ -91,9 +91,9 @@ impl<'a> FailedRun<'a> {
                     it.client == write.client && write.called < it.called && it.called < arrived
                 };
                 if self.trace.operations.iter().any(is_later) {
-                    words += "; that client had begun a later operation";
+                    text += "; that client had begun a later operation";
                 }
-                return self.tell(call.to, arrived, words, None);
+                return self.tell(call.to, arrived, text, None);
             }
         }
     }
@@ -145,25 +145,25 @@ impl<'a> FailedRun<'a> {
         let end = write
             .returned
             .map_or("it has not ended".to_owned(), |at| format!("it ended at {}", seconds(at)));
-        let words = format!(
+        let text = format!(
             "client {} began `{}` at {}, and sent {}; {end}",
             write.client,
             write.request.to_string().replace('`', ""),
             seconds(write.called),
             counted(count, "request", "requests")
         );
-        self.tell(Party::Client(write.client), write.called, words, None);
+        self.tell(Party::Client(write.client), write.called, text, None);
     }
 
     fn tell_copy(&mut self, opening: &str, copy: Logged<'_>) {
         let SentEntry { at, by, .. } = copy.entry;
         let index = copy.index;
-        let words = format!(
+        let text = format!(
             "{opening} at index {index}, which {} first sent at {}",
             self.name(*by),
             seconds(*at)
         );
-        self.tell(*by, *at, words, None);
+        self.tell(*by, *at, text, None);
     }
 
     /// The clerk has returned, and no committed entry has the write.
@@ -194,9 +194,9 @@ impl<'a> FailedRun<'a> {
         let to_groups: Vec<&&Call> =
             calls.iter().filter(|it| it.method == calls[calls.len() - 1].method).collect();
         if let Some(other) = to_groups.iter().find(|call| call.request != to_groups[0].request) {
-            let words = "the clerk changed its request between two tries";
+            let text = "the clerk changed its request between two tries";
             let rule = if is_sharded { M7 } else { K7 };
-            self.clue(&[rule], Strength::Strong, words);
+            self.clue(&[rule], Strength::Strong, text);
             self.advise(
                 rule,
                 "give an operation its number once, and send that number in each try",
@@ -206,9 +206,9 @@ impl<'a> FailedRun<'a> {
         }
         let between = |at: Duration| first.entry.at < at && at < last.entry.at;
         let is_later = |it: &&Operation| it.client == write.client && between(it.called);
-        let mut words = "two entries have its key and value".to_owned();
+        let mut text = "two entries have its key and value".to_owned();
         if let Some(later) = self.trace.operations.iter().find(is_later) {
-            words += &format!(
+            text += &format!(
                 ", and its client began a later one in between, at {}",
                 seconds(later.called)
             );
@@ -216,7 +216,7 @@ impl<'a> FailedRun<'a> {
                           its last one; keep these numbers with the values";
             self.advise(K3, advice);
         }
-        self.tell_timeless(Party::Client(write.client), words.clone(), None);
+        self.tell_timeless(Party::Client(write.client), text.clone(), None);
         let has_brought_it = |call: &&&Call| {
             call.to == last.entry.by && call.arrived.is_some_and(|at| at <= last.entry.at)
         };
@@ -239,7 +239,7 @@ impl<'a> FailedRun<'a> {
         } else {
             let strength =
                 if is_sharded && is_restored { Strength::Sign } else { Strength::Strong };
-            self.clue(&[K3], strength, &words);
+            self.clue(&[K3], strength, &text);
         }
     }
 

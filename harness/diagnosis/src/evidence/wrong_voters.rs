@@ -69,9 +69,8 @@ impl<'a> FailedRun<'a> {
                 {
                     self.tell_action(save);
                 }
-                let words =
-                    format!("the answer of {name} changed when its service made a snapshot");
-                self.tell_timeless(server, words, None);
+                let text = format!("the answer of {name} changed when its service made a snapshot");
+                self.tell_timeless(server, text, None);
             }
             AskedFor::Snapshot => {
                 self.tell_last_reset(server);
@@ -133,8 +132,8 @@ impl<'a> FailedRun<'a> {
         let votes = self.votes_for(server, term);
         if let Some(last) = votes.iter().max_by_key(|it| it.delivered) {
             let peers = numbers(votes.iter().map(|it| it.to));
-            let words = format!("{name} got votes in term {term} from {peers:?}");
-            self.tell_timeless(server, words, self.resuming_line(last));
+            let text = format!("{name} got votes in term {term} from {peers:?}");
+            self.tell_timeless(server, text, self.resuming_line(last));
         }
     }
 
@@ -161,8 +160,8 @@ impl<'a> FailedRun<'a> {
         self.tell_step(leader, applied.and_then(|it| Some(it.context?.trigger)), applied);
         let peers = numbers(self.calls().filter(acknowledges).map(|it| it.to));
         if let Some(first) = self.calls().find(acknowledges) {
-            let words = format!("{name} got acknowledgements of index {index} from {peers:?}");
-            self.tell_timeless(leader, words, self.resuming_line(first));
+            let text = format!("{name} got acknowledgements of index {index} from {peers:?}");
+            self.tell_timeless(leader, text, self.resuming_line(first));
         }
         let voters = members(history.at(index));
         if voters.is_disjoint(&numbers([leader])) {
@@ -198,11 +197,11 @@ impl<'a> FailedRun<'a> {
             };
             let at = seconds(call.sent);
             let name = self.name(call.from);
-            let words = format!(
+            let text = format!(
                 "at {at}, {name} sent the configuration change at index {index} with commit index {commit}; {fact}"
             );
-            self.clue(&[rule], Strength::Strong, &words);
-            return self.tell(call.from, call.sent, words, None);
+            self.clue(&[rule], Strength::Strong, &text);
+            return self.tell(call.from, call.sent, text, None);
         }
     }
 

@@ -5,7 +5,7 @@ use std::fmt;
 use lab_record::evidence::{self, Fit, micros};
 use labapi::Versioned;
 
-use super::operation::{Operation, found_in_words};
+use super::operation::{Operation, describe_found};
 use crate::Evidence;
 
 /// An operation that no order has a place for.
@@ -44,7 +44,7 @@ impl Misfit {
             operations: described,
             order,
             blocked,
-            values: possible.iter().map(|found| found_in_words(found.as_ref())).collect(),
+            values: possible.iter().map(|found| describe_found(found.as_ref())).collect(),
             answer: operations[blocked].answer().map(ToString::to_string).unwrap_or_default(),
         };
         Self { evidence }

@@ -9,5 +9,5 @@ mod sweep;
 #[cfg(test)]
 mod tests;
 
-pub use operation::{Answer, History, Operation, Request, found_in_words, outcome_of};
+pub use operation::{Answer, History, Operation, Request, describe_found, outcome_of};
 pub use sweep::check;

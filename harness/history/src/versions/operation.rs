@@ -113,7 +113,7 @@ impl History {
 
 impl Request {
     /// The request as the call of a clerk: `put("k", "a", 3)`.
-    pub fn in_words(&self, key: &str) -> String {
+    pub fn describe(&self, key: &str) -> String {
         match self {
             Self::Get => format!("get({key:?})"),
             Self::Put { value, version } => format!("put({key:?}, {}, {version})", quoted(value)),
@@ -124,7 +124,7 @@ impl Request {
 impl fmt::Display for Answer {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Self::Found(found) => f.write_str(&found_in_words(found.as_ref())),
+            Self::Found(found) => f.write_str(&describe_found(found.as_ref())),
             Self::Outcome(outcome) => write!(f, "{outcome:?}"),
         }
     }
@@ -132,13 +132,13 @@ impl fmt::Display for Answer {
 
 impl fmt::Display for Operation {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(&self.request.in_words(&self.key))?;
+        f.write_str(&self.request.describe(&self.key))?;
         self.answer().map_or(Ok(()), |answer| write!(f, " -> {answer}"))
     }
 }
 
 /// The state of a key, for a message.
-pub fn found_in_words(found: Option<&Versioned>) -> String {
+pub fn describe_found(found: Option<&Versioned>) -> String {
     match found {
         Some(Versioned { value, version }) => format!("{} with version {version}", quoted(value)),
         None => "no such key".to_owned(),

@@ -43,9 +43,9 @@ fn a_time_leads_to_a_step_of_the_server_or_of_the_client() {
 
 #[test]
 fn the_time_of_the_failure_leads_to_the_event_that_broke_the_rule() {
-    let words = "it voted again, at 0.005 s".to_owned();
-    let end = Event { words: words.clone(), cause: Some(0), ..event(5_000, 0, Kind::Failure) };
+    let text = "it voted again, at 0.005 s".to_owned();
+    let end = Event { words: text.clone(), cause: Some(0), ..event(5_000, 0, Kind::Failure) };
     let events = vec![event(4_000, 0, Kind::Step), event(5_000, 0, Kind::Step), end];
-    let fact = Fact { server: Some(0), at_us: Some(5_000), words, ..Fact::default() };
+    let fact = Fact { server: Some(0), at_us: Some(5_000), words: text, ..Fact::default() };
     assert_eq!(named(events, fact), ["0.005 s", "", ""]);
 }

@@ -4,7 +4,7 @@ use lab_picture::{Event, FORMAT, Group, Owners, Picture, Shards, View, trace};
 
 fn two_groups() -> Picture {
     let group = |name: &str| Group { name: name.to_owned(), servers: 3 };
-    let event = |lane, words: &str| Event { lane, words: words.to_owned(), ..Event::default() };
+    let event = |lane, text: &str| Event { lane, words: text.to_owned(), ..Event::default() };
     let config = |number, owners: [u64; 3]| Owners { at: 0, number, owners: owners.to_vec() };
     let configs = vec![config(1, [100, 100, 100]), config(2, [100, 101, 101])];
     Picture {

@@ -2,8 +2,8 @@
 
 use lab_picture::{Change, Event, Picture, Role};
 
-fn event(at: u64, words: &str, now: Change) -> Event {
-    Event { at, words: words.to_owned(), now, ..Event::default() }
+fn event(at: u64, text: &str, now: Change) -> Event {
+    Event { at, words: text.to_owned(), now, ..Event::default() }
 }
 
 #[test]
@@ -23,9 +23,9 @@ fn old_events_are_removed_and_their_changes_stay() {
     let mut picture = Picture { servers: 1, events, ..Picture::default() };
     picture.shorten();
 
-    let words: Vec<_> = picture.events.iter().take(3).map(|event| &event.words[..]).collect();
+    let text: Vec<_> = picture.events.iter().take(3).map(|event| &event.words[..]).collect();
     assert_eq!(
-        words,
+        text,
         ["gives its vote", "leads term 3", "ok"],
         "events in the text and changes of role stay"
     );

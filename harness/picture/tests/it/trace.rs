@@ -5,11 +5,11 @@ use lab_picture::{Change, Event, Kind, Picture, Role, View, trace};
 /// A server is elected, its command reaches the others, and the run fails.
 fn picture(servers: usize) -> Picture {
     let mut events = Vec::new();
-    let mut push = |at, lane, words: &str, kind, cause, now| {
+    let mut push = |at, lane, text: &str, kind, cause, now| {
         events.push(Event {
             at,
             lane,
-            words: words.to_owned(),
+            words: text.to_owned(),
             kind,
             cause,
             now,

@@ -33,8 +33,7 @@ pub fn run_controller_as(lab: &Lab, trial: Trial) {
     let first = Owner::new(&cluster, 0);
     let resting = Some(Owner::new(&cluster, 1));
     let (working, stop, guests, busy_guests) = Default::default();
-    trial
-        .play(lab, &mut Controller { cluster, first, resting, working, stop, guests, busy_guests });
+    trial.run(lab, &mut Controller { cluster, first, resting, working, stop, guests, busy_guests });
 }
 
 /// A client with its own groups, so it knows which of them are members.

@@ -55,7 +55,7 @@ const KINDS: &[Phase] = &[
 ];
 
 /// Runs the phases of one trial.
-pub(super) fn play<S: Subject>(lab: &Lab, subject: &mut S, interlude: Interlude<'_, S>) {
+pub(super) fn run<S: Subject>(lab: &Lab, subject: &mut S, interlude: Interlude<'_, S>) {
     let random = &mut Random::seed_from_u64(lab.random(0..u64::MAX));
     lab.lift_time_limits();
     lab.network().set_crashed_traffic_arrives(random.random_bool(0.5));
@@ -81,7 +81,7 @@ pub(super) fn play<S: Subject>(lab: &Lab, subject: &mut S, interlude: Interlude<
         let group = subject.choose_group(random);
         lab.network().keep_copies(COPIES);
         interlude(Boundary::Before, subject, random);
-        play_one(phase, subject, &group, random);
+        run_one(phase, subject, &group, random);
         subject.end_work();
         if phase == Phase::Idle || random.random_bool(0.3) {
             repeat_old_requests(lab, random);
@@ -99,12 +99,7 @@ pub(super) fn play<S: Subject>(lab: &Lab, subject: &mut S, interlude: Interlude<
     subject.check_all(random);
 }
 
-fn play_one<S: Subject>(
-    phase: Phase,
-    subject: &mut S,
-    group: &Group<S::Kind>,
-    random: &mut Random,
-) {
+fn run_one<S: Subject>(phase: Phase, subject: &mut S, group: &Group<S::Kind>, random: &mut Random) {
     match phase {
         Phase::Storm => {
             subject.begin_work(random);

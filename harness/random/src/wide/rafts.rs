@@ -36,7 +36,7 @@ pub fn run_rafts(lab: &Lab) {
 
 /// The same with a chosen kind of trial.
 pub fn run_rafts_as(lab: &Lab, trial: Trial) {
-    RaftSubject::draw(lab, trial).play(lab, trial, &mut |_, _, _| {});
+    RaftSubject::draw(lab, trial).run(lab, trial, &mut |_, _, _| {});
 }
 
 /// A cluster with drawn sizes and rates. Lab 5 adds its own calls and phases to it.
@@ -86,9 +86,9 @@ impl RaftSubject {
     }
 
     /// Runs one trial of this kind.
-    pub fn play(&mut self, lab: &Lab, trial: Trial, interlude: Interlude<'_, Self>) {
+    pub fn run(&mut self, lab: &Lab, trial: Trial, interlude: Interlude<'_, Self>) {
         trial.size(lab, &SIZE);
-        trial.play_with(lab, self, interlude);
+        trial.run_with(lab, self, interlude);
     }
 
     pub fn cluster(&self) -> &Cluster {
@@ -345,8 +345,8 @@ impl Subject for RaftSubject {
 
     fn disturb(&mut self, cluster: &Cluster, server: usize, random: &mut Random) {
         let time = Duration::from_millis(random.random_range(0..3000));
-        let words = format!("the service of server {server} is busy for {}", seconds(time));
-        cluster.describe_step(&words);
+        let text = format!("the service of server {server} is busy for {}", seconds(time));
+        cluster.describe_step(&text);
         cluster.keep_service_busy(server, time);
     }
 

@@ -33,7 +33,7 @@ pub(super) fn draw(lab: &Lab, trial: Trial) -> Option<Random> {
 }
 
 /// `work` waits for a few writes and reads. `disturb` runs when the first restarts have a new leader.
-pub(super) fn play<K: GroupKind>(
+pub(super) fn run<K: GroupKind>(
     group: &Group<K>,
     seeds: &mut Random,
     mut work: impl FnMut(&mut Random),

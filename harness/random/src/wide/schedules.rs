@@ -24,7 +24,7 @@ const COPIES: usize = 6;
 const GROWTH_BYTES_MIN: usize = 200;
 
 /// Runs the fault schedules of one trial.
-pub(super) fn play<S: Subject>(lab: &Lab, subject: &mut S, interlude: Interlude<'_, S>) {
+pub(super) fn run<S: Subject>(lab: &Lab, subject: &mut S, interlude: Interlude<'_, S>) {
     let random = &mut Random::seed_from_u64(lab.random(0..u64::MAX));
     lab.lift_time_limits();
     lab.network().set_crashed_traffic_arrives(random.random_bool(0.5));
@@ -37,7 +37,7 @@ pub(super) fn play<S: Subject>(lab: &Lab, subject: &mut S, interlude: Interlude<
         lab.network().keep_copies(COPIES);
         let group = subject.open_schedule(random);
         interlude(Boundary::Before, subject, random);
-        Stage { nemesis: Nemesis::new(&group), group: &group, subject }.play(schedule, random);
+        Stage { nemesis: Nemesis::new(&group), group: &group, subject }.run(schedule, random);
         subject.close_schedule();
         subject.end_work();
         subject.check_progress(&group, &group.everyone(), random);
@@ -54,10 +54,10 @@ struct Stage<'a, S: Subject> {
 }
 
 impl<S: Subject> Stage<'_, S> {
-    fn play(&mut self, schedule: &FaultSchedule, random: &mut Random) {
+    fn run(&mut self, schedule: &FaultSchedule, random: &mut Random) {
         self.nemesis.impose(&schedule.conditions);
         for step in &schedule.steps {
-            self.play_step(step);
+            self.run_step(step);
             if step.is_checked && self.group.begin_step().is_none() {
                 self.group.describe_step("all faults end, and all servers must catch up");
                 self.nemesis.heal();
@@ -77,7 +77,7 @@ impl<S: Subject> Stage<'_, S> {
         }
     }
 
-    fn play_step(&mut self, step: &ScheduleStep) {
+    fn run_step(&mut self, step: &ScheduleStep) {
         // Each step has its own random numbers, so it keeps its choices when others are left out.
         let mut seeds = Random::seed_from_u64(step.seed);
         let [moves, before, after, copies] =

@@ -45,11 +45,11 @@ pub fn run_service_as(lab: &Lab, trial: Trial) {
         client
     });
     let mut service = Service { cluster, clients };
-    trial.play(lab, &mut service);
+    trial.run(lab, &mut service);
     if let Some(random) = &mut restarts::draw(lab, trial) {
         let Service { cluster, mut clients } = service;
         let work = |random: &mut Random| clients.check_progress(patience(lab), random);
-        restarts::play(&cluster, random, work, |_| {});
+        restarts::run(&cluster, random, work, |_| {});
     }
 }
 

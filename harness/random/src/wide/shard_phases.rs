@@ -19,7 +19,7 @@ use super::steps::{leader_of, say};
 use super::subject::Subject;
 use crate::draw::{Random, other_than, pick};
 
-pub(super) fn play_one(shards: &mut Shards, group: &ShardGroup, random: &mut Random) {
+pub(super) fn run_one(shards: &mut Shards, group: &ShardGroup, random: &mut Random) {
     match random.random_range(0..9) {
         0..3 => late_message(shards, random),
         3..5 => open_move(shards, random),
@@ -223,7 +223,7 @@ pub(super) fn restart_between_moves(shards: &mut Shards, random: &mut Random) {
         let append = shards.clients.start_append(client, key);
         shards.clients.finish(vec![append], shards.patience());
     };
-    restarts::play(group, random, work, |random| {
+    restarts::run(group, random, work, |random| {
         restarts::repeat_during_replay(group, random, || cluster.repeat(&recording));
     });
 }

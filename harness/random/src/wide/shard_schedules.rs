@@ -68,13 +68,13 @@ pub(super) fn open(shards: &mut Shards, random: &mut Random) -> ShardGroup {
 }
 
 fn obstruct(shards: &Shards, obstacle: Obstacle, id: GroupId, partner: GroupId) {
-    let words = match obstacle {
+    let text = match obstacle {
         Obstacle::Cut => format!("group {id} is cut off from group {partner}"),
         Obstacle::Deaf => format!("group {id} hears nothing of group {partner}"),
         Obstacle::Mute => format!("group {id} does not reach group {partner}"),
         Obstacle::PartnerDown => format!("all servers of group {partner} crash"),
     };
-    shards.cluster.describe_phase(&format!("{words}, until further notice"));
+    shards.cluster.describe_phase(&format!("{text}, until further notice"));
     keep(shards);
 }
 

@@ -47,7 +47,7 @@ pub fn run_shards_as(lab: &Lab, trial: Trial) {
     let clients = Clients::new(lab, move || served.client());
     let nemesis = ShardNemesis::new(&cluster, Vec::new(), &clients.shared_keys());
     let mut shards = Shards { cluster, clients, nemesis, schedule: None };
-    trial.play(lab, &mut shards);
+    trial.run(lab, &mut shards);
     if ends_empty && lab.begin_step().is_none() {
         leave_and_return(&mut shards);
     } else if !ends_empty && let Some(random) = &mut restarts::draw(lab, trial) {
@@ -118,7 +118,7 @@ impl Subject for Shards {
     }
 
     fn own_phase(&mut self, group: &ShardGroup, random: &mut Random) {
-        shard_phases::play_one(self, group, random);
+        shard_phases::run_one(self, group, random);
     }
 
     fn start_client(&mut self, clerk: Clerk, work: Work) -> Option<usize> {
@@ -131,8 +131,8 @@ impl Subject for Shards {
 
     fn disturb(&mut self, group: &ShardGroup, server: usize, random: &mut Random) {
         if random.random_bool(0.5) {
-            let words = format!("the controller does not answer server {server}");
-            group.describe_step(&group.with_label(&words));
+            let text = format!("the controller does not answer server {server}");
+            group.describe_step(&group.with_label(&text));
             self.cluster.cut_from_controller(group.gid(), &[server]);
         } else {
             let delay = millis_up_to(random, 600);

@@ -62,8 +62,8 @@ impl Shards {
     pub(super) fn move_key(&self, key: &str, receiver: GroupId) {
         let number = self.cluster.config().number + 1;
         let shard = shard_of(key);
-        let words = format!("configuration {number} gives shard {shard} to group {receiver}");
-        self.cluster.describe_phase(&words);
+        let text = format!("configuration {number} gives shard {shard} to group {receiver}");
+        self.cluster.describe_phase(&text);
         self.cluster.move_shard(shard, receiver);
     }
 

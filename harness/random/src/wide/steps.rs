@@ -12,8 +12,8 @@ use super::limits::{patience, round_trip};
 use crate::draw::{Random, millis_up_to};
 
 /// Describes the next part of a phase.
-pub(super) fn say<K: GroupKind>(group: &Group<K>, words: impl AsRef<str>) {
-    group.describe_phase(&group.with_label(words.as_ref()));
+pub(super) fn say<K: GroupKind>(group: &Group<K>, text: impl AsRef<str>) {
+    group.describe_phase(&group.with_label(text.as_ref()));
 }
 
 pub(super) fn leader_of<K: GroupKind>(group: &Group<K>, among: &[usize]) -> usize {

@@ -40,19 +40,19 @@ impl Trial {
         lab.draw_up_to(dimension, level_max)
     }
 
-    pub(super) fn play<S: Subject>(self, lab: &Lab, subject: &mut S) {
-        self.play_with(lab, subject, &mut |_, _, _| {});
+    pub(super) fn run<S: Subject>(self, lab: &Lab, subject: &mut S) {
+        self.run_with(lab, subject, &mut |_, _, _| {});
     }
 
-    pub(super) fn play_with<S: Subject>(
+    pub(super) fn run_with<S: Subject>(
         self,
         lab: &Lab,
         subject: &mut S,
         interlude: Interlude<'_, S>,
     ) {
         match self {
-            Self::Episodes => phases::play(lab, subject, interlude),
-            Self::Scenes => schedules::play(lab, subject, interlude),
+            Self::Episodes => phases::run(lab, subject, interlude),
+            Self::Scenes => schedules::run(lab, subject, interlude),
         }
     }
 }

@@ -67,10 +67,10 @@ pub(super) fn begin<S: Subject>(
     }
     let count = pick(random, &[2, 4, 8, 24]);
     let clerk = pick(random, &[Clerk::Regular, Clerk::New]);
-    let mut start = |clerk, words: &str, pace: Pace| {
+    let mut start = |clerk, text: &str, pace: Pace| {
         let random = Random::seed_from_u64(random.random());
         let number = subject.start_client(clerk, Box::new(move |ask| pace.keep(ask, random)));
-        describe(group, number, words);
+        describe(group, number, text);
         number
     };
     let at_once = Pace { count, reads: 0.0, pause_ms: 0, time: Duration::from_secs(1) };
@@ -157,7 +157,7 @@ fn hand_over<S: Subject>(subject: &mut S, group: &Group<S::Kind>) {
     }
 }
 
-fn describe<K: GroupKind>(group: &Group<K>, client: Option<usize>, words: &str) {
+fn describe<K: GroupKind>(group: &Group<K>, client: Option<usize>, text: &str) {
     let who = client.map_or("the service".to_owned(), |number| format!("client {number}"));
-    group.describe_step(&format!("{who} {words}"));
+    group.describe_step(&format!("{who} {text}"));
 }

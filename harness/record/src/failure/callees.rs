@@ -167,11 +167,11 @@ fn functions_in(file: &str, text: &str) -> Vec<Function> {
 
 /// The name in a line such as `pub mod log;`.
 fn module_in(line: &str) -> Option<&str> {
-    let mut words = line.split_whitespace().skip_while(|word| word.starts_with("pub"));
-    if words.next()? != "mod" {
+    let mut text = line.split_whitespace().skip_while(|word| word.starts_with("pub"));
+    if text.next()? != "mod" {
         return None;
     }
-    words.next()?.strip_suffix(';').filter(|name| name.chars().all(is_in_name))
+    text.next()?.strip_suffix(';').filter(|name| name.chars().all(is_in_name))
 }
 
 /// The index of the line after the one that closes all parentheses from `first` on.

@@ -212,13 +212,13 @@ pub enum FactKind {
 
 impl Fact {
     /// A fact that names no server, time or line.
-    pub fn new(kind: FactKind, words: impl Into<String>) -> Self {
-        Self { kind, words: words.into(), ..Self::default() }
+    pub fn new(kind: FactKind, text: impl Into<String>) -> Self {
+        Self { kind, words: text.into(), ..Self::default() }
     }
 
     /// A fact about the first line of code that its words name, as in "at raft/src/log.rs:7:9".
-    pub fn citing(kind: FactKind, words: &str) -> Self {
-        let source = words.split_whitespace().find_map(|word| {
+    pub fn citing(kind: FactKind, text: &str) -> Self {
+        let source = text.split_whitespace().find_map(|word| {
             let mut splits = word.match_indices(':').map(|(at, _)| (&word[..at], &word[at + 1..]));
             let (file, rest) = splits.find(|(file, _)| function_keyword(file).is_some())?;
             let line = rest.split(|symbol: char| !symbol.is_ascii_digit()).next()?;
@@ -226,7 +226,7 @@ impl Fact {
             let is_place = !line.is_empty() && file.contains(['/', '\\']);
             is_place.then(|| format!("{}:{line}", file.replace('\\', "/")))
         });
-        Self { source, ..Self::new(kind, words) }
+        Self { source, ..Self::new(kind, text) }
     }
 }
 
@@ -408,8 +408,8 @@ impl Failure {
             room -= text.len();
         });
         if *self != whole {
-            let words = "(cut here: the text is too long for a record)";
-            self.facts.push(Fact::new(FactKind::Setting, words));
+            let message = "(cut here: the text is too long for a record)";
+            self.facts.push(Fact::new(FactKind::Setting, message));
         }
     }
 }

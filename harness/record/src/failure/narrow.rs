@@ -58,8 +58,8 @@ fn is_message(code: &str) -> bool {
 }
 
 fn is_branch(line: &str) -> bool {
-    let mut words = code(line).split(|symbol: char| !symbol.is_alphanumeric() && symbol != '_');
-    words.find(|word| !word.is_empty()).is_some_and(|word| BRANCHES.contains(&word))
+    let mut text = code(line).split(|symbol: char| !symbol.is_alphanumeric() && symbol != '_');
+    text.find(|word| !word.is_empty()).is_some_and(|word| BRANCHES.contains(&word))
 }
 
 #[cfg(test)]

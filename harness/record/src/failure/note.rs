@@ -55,14 +55,14 @@ const BYTES_MAX: usize = 768;
 
 impl Note {
     /// A [`Note::Remark`].
-    pub fn remark(words: impl Into<String>) -> Self {
-        Self::Remark { words: words.into() }
+    pub fn remark(text: impl Into<String>) -> Self {
+        Self::Remark { words: text.into() }
     }
 
     /// Its words without the parts that differ from run to run. A report shows each gist once.
     pub fn gist(&self) -> String {
         match self {
-            Self::Runtime { words, .. } => words.clone(),
+            Self::Runtime { words: text, .. } => text.clone(),
             _ => self.to_string(),
         }
     }
@@ -81,16 +81,16 @@ impl Note {
 
     /// Cuts it down to the size that a record allows.
     pub(crate) fn shorten(&mut self) {
-        let mut words = self.to_string();
-        if words.len() <= BYTES_MAX {
+        let mut text = self.to_string();
+        if text.len() <= BYTES_MAX {
             return;
         }
         match self {
             // A submission chooses the names in this reason. A long one must not hide the rules.
             Self::ChecksOff { why, .. } => cut(why, BYTES_MAX),
             _ => {
-                cut(&mut words, BYTES_MAX);
-                *self = Self::remark(words);
+                cut(&mut text, BYTES_MAX);
+                *self = Self::remark(text);
             }
         }
     }
@@ -101,11 +101,11 @@ impl fmt::Display for Note {
         match self {
             Self::Warning { .. } => write!(f, "warning: {}", self.as_warning().unwrap_or_default()),
             Self::ChecksOff { rules, why } => write!(f, "checks off: {}: {why}", rules.join(", ")),
-            Self::Runtime { words, occasion, .. } => write!(f, "{words} ({occasion})"),
+            Self::Runtime { words: text, occasion, .. } => write!(f, "{text} ({occasion})"),
             Self::OtherSeed => f.write_str(
                 "a seed did not reach this test's precondition, so another seed was used",
             ),
-            Self::Remark { words } => f.write_str(words),
+            Self::Remark { words: text } => f.write_str(text),
         }
     }
 }

@@ -140,7 +140,7 @@ impl Coverage {
     pub fn unreadable(&self) -> Option<Violation> {
         let renamed = self.renamed()?;
         Some(match &self.unreadable_value {
-            Some(words) => Violation::of_unreadable_value(words),
+            Some(text) => Violation::of_unreadable_value(text),
             None => Violation::new(
                 Breach::UNREADABLE_MESSAGE,
                 "messages with the field names of Figure 2, in snake case, as this test needs",
@@ -156,7 +156,7 @@ impl Coverage {
             why,
         };
         let why = |message| match &self.unreadable_value {
-            Some(words) => format!("in a message, {words}"),
+            Some(text) => format!("in a message, {text}"),
             None => format!("no message is {message}"),
         };
         let missing = self.missing().into_iter();

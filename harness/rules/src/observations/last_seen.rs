@@ -57,16 +57,16 @@ impl LastSeen {
         }
     }
 
-    fn act(&mut self, term: u64, words: &'static str) {
+    fn act(&mut self, term: u64, text: &'static str) {
         if self.action.is_none_or(|(known, _)| known <= term) {
-            self.action = Some((term, words));
+            self.action = Some((term, text));
         }
     }
 
     /// Such an action says little, so it replaces no other of the same term.
-    fn show_term(&mut self, term: u64, words: &'static str) {
+    fn show_term(&mut self, term: u64, text: &'static str) {
         if self.action.is_none_or(|(known, _)| known < term) {
-            self.action = Some((term, words));
+            self.action = Some((term, text));
         }
     }
 }
@@ -74,7 +74,7 @@ impl LastSeen {
 impl fmt::Display for LastSeen {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self.action {
-            Some((term, words)) => write!(f, "{words} term {term}")?,
+            Some((term, text)) => write!(f, "{text} term {term}")?,
             None => write!(f, "has shown no term since it last started")?,
         }
         if 0 < self.commit {

@@ -260,7 +260,7 @@ fn a_candidate_may_tell_its_commit_index() {
     struct Extra {
         commit: u64,
     }
-    let play = |commit| {
+    let run = |commit| {
         let mut h = History::of(3);
         h.elect(0, 1, (0, 0), &[1]);
         h.replicate(0, 1, (0, 0), &[1], 0, &[1]);
@@ -272,6 +272,6 @@ fn a_candidate_may_tell_its_commit_index() {
         h.apply(1, 1, &command(1, 1));
         h
     };
-    play(1).is_accepted();
-    play(0).breaks(Breach::APPLIED_UNCOMMITTED);
+    run(1).is_accepted();
+    run(0).breaks(Breach::APPLIED_UNCOMMITTED);
 }

@@ -112,7 +112,7 @@ fn a_side_may_commit_if_one_safe_step_gives_it_a_majority() {
 
 #[test]
 fn two_of_five_servers_may_elect_and_commit_only_if_the_voters_can_change() {
-    let play = |has_fixed_voters| {
+    let run = |has_fixed_voters| {
         let mut h = History::of(5);
         h.known.has_fixed_voters = has_fixed_voters;
         h.elect(0, 1, (0, 0), &[1]);
@@ -120,13 +120,13 @@ fn two_of_five_servers_may_elect_and_commit_only_if_the_voters_can_change() {
         h.append(0, 1, (1, 1), &[], 1);
         h
     };
-    play(false).is_accepted();
-    play(true).breaks(Breach::LEADER_WITHOUT_VOTES);
+    run(false).is_accepted();
+    run(true).breaks(Breach::LEADER_WITHOUT_VOTES);
 }
 
 #[test]
 fn only_the_author_holds_an_entry_that_no_message_has_shown() {
-    let play = |follower| {
+    let run = |follower| {
         let mut h = History::of(3);
         h.known.has_fixed_voters = false;
         h.tell(0, 1, true);
@@ -134,13 +134,13 @@ fn only_the_author_holds_an_entry_that_no_message_has_shown() {
         h.replicate(1, 2, (9, 1), &[2], 9, &[follower]);
         h
     };
-    play(0).is_accepted();
-    play(2).breaks(Breach::SUCCESS_BEYOND_END);
+    run(0).is_accepted();
+    run(2).breaks(Breach::SUCCESS_BEYOND_END);
 }
 
 #[test]
 fn a_server_may_ignore_a_snapshot_only_if_it_can_be_a_newcomer() {
-    let play = |has_fixed_voters| {
+    let run = |has_fixed_voters| {
         let mut h = History::with(3, SnapshotSource::Battery);
         h.known.has_fixed_voters = has_fixed_voters;
         h.elect(0, 1, (0, 0), &[1, 2]);
@@ -152,6 +152,6 @@ fn a_server_may_ignore_a_snapshot_only_if_it_can_be_a_newcomer() {
         h.installed(snapshot, 2);
         h
     };
-    play(false).is_accepted();
-    play(true).breaks(Breach::UNSAVED_SNAPSHOT);
+    run(false).is_accepted();
+    run(true).breaks(Breach::UNSAVED_SNAPSHOT);
 }

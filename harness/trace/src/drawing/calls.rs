@@ -153,9 +153,9 @@ impl<'a> Drawing<'a> {
                 let age = self.now.saturating_sub(micros(call.sent));
                 let is_late = 2 * LATE < age && !self.is_between_groups(call);
                 if is_late {
-                    let words =
+                    let text =
                         format!("gets a reply from {peer}, {} ms after its request", age / 1000);
-                    self.say_aside(caller, words, Kind::Step)
+                    self.say_aside(caller, text, Kind::Step)
                 } else {
                     self.say_aside(caller, format!("gets a reply from {peer}"), Kind::Quiet)
                 }

@@ -16,9 +16,9 @@ impl Drawing<'_> {
     /// for votes.
     pub(super) fn request(&mut self, call: &Call) -> Effect {
         let (mut what, span) = asked(call);
-        if let Some(player) = call.player {
+        if let Some(scripted_peer) = call.scripted_peer {
             let term = if let Rpc::Append { term, .. } = call.rpc { Some(term) } else { None };
-            return (Happening::Scripted { player, request: Box::new(what), term }, span);
+            return (Happening::Scripted { scripted_peer, request: Box::new(what), term }, span);
         }
         let from = self.lane_of(call.from);
         let own = number(call.from);
@@ -56,7 +56,7 @@ impl Drawing<'_> {
         let request = call.rpc;
         let reply = call.answer?;
         let accepts = reply.vote_granted.or(reply.success) == Some(true);
-        let from = call.player.unwrap_or(number(call.from));
+        let from = call.scripted_peer.unwrap_or(number(call.from));
         let server = self.lane_of(call.to);
         let lane = &mut self.lanes[server];
         lane.shown.answer(request, &reply);

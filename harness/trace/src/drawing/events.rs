@@ -102,14 +102,14 @@ impl<'a> Drawing<'a> {
     }
 
     /// Adds an event that is only words, and returns its place.
-    pub(super) fn say(&mut self, lane: usize, words: impl Into<String>, kind: Kind) -> usize {
-        self.push(lane, Happening::Message(words.into()), kind)
+    pub(super) fn say(&mut self, lane: usize, text: impl Into<String>, kind: Kind) -> usize {
+        self.push(lane, Happening::Message(text.into()), kind)
     }
 
     /// The words of the event at `place`.
-    pub(super) fn words(&self, place: usize) -> String {
+    pub(super) fn describe(&self, place: usize) -> String {
         let Meaning { description, repeats, .. } = &self.meanings[place];
-        description.words(self.events[place].index, *repeats)
+        description.describe(self.events[place].index, *repeats)
     }
 
     /// The lane after the servers, for clients and the harness.
@@ -145,11 +145,11 @@ impl<'a> Drawing<'a> {
             let lanes = &self.lanes;
             let changes =
                 links.changes(|server| lanes[first + server].standing != Standing::Crashed);
-            for (server, words) in changes {
+            for (server, text) in changes {
                 let alone = self.links[group].is_alone(server);
                 self.lanes[first + server].standing =
                     if alone { Standing::CutOff } else { Standing::Connected };
-                self.say(first + server, words, Kind::Fault);
+                self.say(first + server, text, Kind::Fault);
             }
         }
         self.push_cuts();
@@ -275,8 +275,8 @@ impl<'a> Drawing<'a> {
     /// A rule is broken, and the run goes on.
     pub(super) fn warns(&mut self, violation: &Violation) {
         let server = violation.act_in_run().and_then(Act::server);
-        let words = format!("warning: {}", violation.breach.symptom);
-        self.say(server.unwrap_or(self.others()), words, Kind::Fault);
+        let text = format!("warning: {}", violation.breach.symptom);
+        self.say(server.unwrap_or(self.others()), text, Kind::Fault);
     }
 
     /// The event that shows this act, if there is one.
@@ -341,7 +341,7 @@ impl<'a> Drawing<'a> {
     /// to it.
     pub(super) fn picture(mut self) -> Picture {
         for place in (0..self.events.len()).rev() {
-            self.events[place].words = self.words(place);
+            self.events[place].words = self.describe(place);
             let event = &self.events[place];
             if let (Kind::Step, Some(cause)) = (event.kind, event.cause) {
                 let cause = &mut self.events[cause];

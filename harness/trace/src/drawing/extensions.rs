@@ -25,11 +25,11 @@ impl Drawing<'_> {
         source: String,
     ) {
         let millis = self.now.saturating_sub(micros(called)) / 1000;
-        let (words, kind) = match answer {
+        let (text, kind) = match answer {
             Ok(index) => (format!("confirms a read: index {index}, after {millis} ms"), Kind::Step),
             Err(why) => (format!("declines a read: {why:?}"), Kind::Quiet),
         };
-        let place = self.say(server, words, kind);
+        let place = self.say(server, text, kind);
         self.events[place].cause = self.lanes[server].reads.get(&called).copied();
         self.events[place].source = source;
     }

@@ -70,8 +70,8 @@ impl<'a> Drawing<'a> {
         let reply = if is_long { format!("{bytes} bytes") } else { body.detail() };
         let matters = group != Label::Controller
             && (is_long || self.lanes[self.lane_of(call.to)].shown.role == Role::Leader);
-        let words = format!("answers {}: {reply}", call.method);
-        Some((Happening::Message(words), if matters { Kind::Step } else { Kind::Quiet }))
+        let text = format!("answers {}: {reply}", call.method);
+        Some((Happening::Message(text), if matters { Kind::Step } else { Kind::Quiet }))
     }
 }
 

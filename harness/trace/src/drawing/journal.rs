@@ -17,8 +17,8 @@ impl Drawing<'_> {
         let subject = client.map_or(String::new(), |client| format!("client {client}: "));
         let shortened = |text: &str| text.chars().take(TEXT_CHARS_MAX).collect::<String>();
         let (place, source) = match action {
-            Action::Logs { words, source } => {
-                (self.say_aside(lane, subject + &shortened(words), Kind::Print), source.clone())
+            Action::Logs { text: message, source } => {
+                (self.say_aside(lane, subject + &shortened(message), Kind::Print), source.clone())
             }
             Action::Watches(name, value) => {
                 let name = subject + name_of_row(name);
@@ -39,10 +39,10 @@ impl Drawing<'_> {
     }
 
     /// Adds an event that is never the one that broke a rule, and does not divide a series of others.
-    pub(super) fn say_aside(&mut self, lane: usize, words: impl Into<String>, kind: Kind) -> usize {
+    pub(super) fn say_aside(&mut self, lane: usize, text: impl Into<String>, kind: Kind) -> usize {
         let latest = self.lanes[lane].latest;
         let last_event = self.lanes[lane].last_event;
-        let place = self.push(lane, Happening::Message(words.into()), kind);
+        let place = self.push(lane, Happening::Message(text.into()), kind);
         self.lanes[lane].latest = latest;
         // Later events must not join one that is before a line that the reader sees.
         if kind == Kind::Quiet {

@@ -47,17 +47,17 @@ impl Links {
         }
         let mut changes = Vec::new();
         for server in (0..self.servers).filter(|server| up(*server)) {
-            let words = self.words(server, &up);
-            if self.reported[server] != words {
-                let shown = if words.is_empty() { "connected again" } else { &words };
+            let text = self.describe(server, &up);
+            if self.reported[server] != text {
+                let shown = if text.is_empty() { "connected again" } else { &text };
                 changes.push((server, shown.to_owned()));
-                self.reported[server] = words;
+                self.reported[server] = text;
             }
         }
         changes
     }
 
-    fn words(&self, server: usize, up: impl Fn(usize) -> bool) -> String {
+    fn describe(&self, server: usize, up: impl Fn(usize) -> bool) -> String {
         if self.is_alone(server) {
             return ALONE.to_owned();
         }

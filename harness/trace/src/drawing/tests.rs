@@ -56,10 +56,10 @@ fn the_same_refusal_again_is_one_event() {
     };
     let first = refuses(&mut drawing, asked[0]);
     assert_eq!([refuses(&mut drawing, asked[0]), refuses(&mut drawing, asked[0])], [first; 2]);
-    assert_eq!(drawing.words(first), "refuses: older log (3 times)");
+    assert_eq!(drawing.describe(first), "refuses: older log (3 times)");
     let other = refuses(&mut drawing, asked[1]);
     assert_ne!(other, first, "this answer is for another leader");
-    assert_eq!(drawing.words(other), "refuses: older log");
+    assert_eq!(drawing.describe(other), "refuses: older log");
     assert_eq!([asked[1], other].map(|place| drawing.events[place].is_refusal), [false, true]);
 }
 
@@ -85,7 +85,7 @@ fn several_cuts_are_one_sentence() {
     assert!(links.changes(|_| true).is_empty(), "all servers are connected");
     links.set(0, 1, false);
     let one_way = [(0, "does not reach 1"), (1, "hears nothing of 0")];
-    assert_eq!(links.changes(|_| true), one_way.map(|(server, words)| (server, words.to_owned())));
+    assert_eq!(links.changes(|_| true), one_way.map(|(server, text)| (server, text.to_owned())));
     [(1, 0), (0, 2), (2, 0)].iter().for_each(|(from, to)| links.set(*from, *to, false));
     let changes = links.changes(|_| true);
     assert_eq!(changes[0], (0, "cut off".to_owned()), "{changes:?}");
@@ -122,18 +122,18 @@ fn marked(act: Act) -> Option<String> {
     let mut drawing = told();
     drawing.broken(&Violation::new(Breach::OUT_OF_ORDER, "one thing", "another").by(act));
     let failure = drawing.events.last().expect("the failure is an event");
-    Some(drawing.words(failure.cause?))
+    Some(drawing.describe(failure.cause?))
 }
 
 #[test]
 fn the_failure_marks_the_event_that_shows_the_act() {
     let until = Duration::MAX;
-    for (act, words) in [
+    for (act, text) in [
         (Act::Now(1), "heartbeat"),
         (Act::Applied { server: 1, index: 4 }, "applies 4-5"),
         (Act::Answer { client: 2, until }, "client 2: got `v`"),
     ] {
-        assert_eq!(marked(act).as_deref(), Some(words), "{act:?}");
+        assert_eq!(marked(act).as_deref(), Some(text), "{act:?}");
     }
 }
 
@@ -161,7 +161,7 @@ fn a_leader_that_steps_down_in_its_term_is_drawn_as_a_follower() {
         drawing.state_returned(0, labapi::State { term, is_leader });
     }
     let events = drawing.picture().events;
-    let words = Vec::from_iter(events.iter().map(|it| &it.words));
-    assert_eq!(words, ["says: leads term 2", "says: no longer leads term 2"]);
+    let text = Vec::from_iter(events.iter().map(|it| &it.words));
+    assert_eq!(text, ["says: leads term 2", "says: no longer leads term 2"]);
     assert_eq!(events[1].now.role, Some(lab_picture::Role::Follower));
 }

@@ -31,7 +31,7 @@ pub(super) enum Happening {
     },
     /// The scenario sends a request in the name of a server. `term` is that of an AppendEntries.
     Scripted {
-        player: usize,
+        scripted_peer: usize,
         request: Box<Happening>,
         term: Option<u64>,
     },
@@ -115,28 +115,28 @@ impl From<Happening> for Description {
 
 impl Description {
     /// The words of an event about the entries in `span`.
-    pub(super) fn words(&self, span: Option<Span>, repeats: Repeats) -> String {
-        let mut words = self.what.to_string();
+    pub(super) fn describe(&self, span: Option<Span>, repeats: Repeats) -> String {
+        let mut text = self.what.to_string();
         if let (Happening::NewEntries | Happening::Applies, Some(span)) = (&self.what, span) {
-            words += &format!(" {}", range(span));
+            text += &format!(" {}", range(span));
         }
         if let Some(late) = self.late {
-            words += &format!(", sent {} ms before", late / 1000);
+            text += &format!(", sent {} ms before", late / 1000);
         }
         if self.is_again {
-            words += ", again";
+            text += ", again";
         }
         match (repeats, &self.what) {
-            (Repeats::Once, _) => words,
-            (Repeats::Answers { count }, _) => format!("{words} ({count} times)"),
+            (Repeats::Once, _) => text,
+            (Repeats::Answers { count }, _) => format!("{text} ({count} times)"),
             (Repeats::Requests { count, millis }, Happening::Heartbeat) => {
                 format!("{count} heartbeats in {millis} ms")
             }
             (Repeats::Requests { count, millis }, Happening::Leads { sends: None, .. }) => {
-                format!("{words}, {count} heartbeats in {millis} ms")
+                format!("{text}, {count} heartbeats in {millis} ms")
             }
             (Repeats::Requests { count, millis }, _) => {
-                format!("{words}, {count} times in {millis} ms")
+                format!("{text}, {count} times in {millis} ms")
             }
         }
     }
@@ -160,9 +160,9 @@ impl fmt::Display for Happening {
                 let server = optional(*server, |server| format!(" of {server}"));
                 write!(f, "{client}calls {method}{server}")
             }
-            Self::Scripted { player, request, term } => {
+            Self::Scripted { scripted_peer, request, term } => {
                 let term = optional(*term, |term| format!(" of term {term}"));
-                write!(f, "as server {player}: {request}{term}")
+                write!(f, "as server {scripted_peer}: {request}{term}")
             }
             Self::Votes { candidate } => write!(f, "votes for {candidate}"),
             Self::GivesNoVote { candidate } => write!(f, "no vote for {candidate}"),
@@ -188,7 +188,7 @@ impl fmt::Display for Happening {
             }
             Self::NewEntries => write!(f, "new entry"),
             Self::Applies => write!(f, "applies"),
-            Self::Message(words) => f.write_str(words),
+            Self::Message(text) => f.write_str(text),
         }
     }
 }
@@ -207,8 +207,8 @@ impl fmt::Display for Refusal {
     }
 }
 
-fn optional<T>(value: Option<T>, words: impl FnOnce(T) -> String) -> String {
-    value.map(words).unwrap_or_default()
+fn optional<T>(value: Option<T>, text: impl FnOnce(T) -> String) -> String {
+    value.map(text).unwrap_or_default()
 }
 
 /// "4" or "4-7".

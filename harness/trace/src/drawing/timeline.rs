@@ -68,8 +68,8 @@ impl Drawing<'_> {
                 self.events[place].client = Some(*client);
                 self.operations.insert(*client, place);
             }
-            Event::Returns(client, words) => {
-                let place = self.say(others, format!("client {client}: {words}"), Kind::Step);
+            Event::Returns(client, text) => {
+                let place = self.say(others, format!("client {client}: {text}"), Kind::Step);
                 let answer = self.answers.remove(client);
                 self.events[place].client = Some(*client);
                 self.events[place].cause = answer.or(self.operations.get(client).copied());
@@ -79,8 +79,8 @@ impl Drawing<'_> {
                     self.say(others, format!("configuration {}", config.number), Kind::Fault);
                 self.events[place].detail = format!("owners {:?}", config.shards);
             }
-            Event::Step(words) => {
-                self.say(others, words, Kind::Fault);
+            Event::Step(text) => {
+                self.say(others, text, Kind::Fault);
             }
             Event::InitialVoters(group, initial_voters) => self.founded(*group, initial_voters),
             Event::Warning(violation) => self.warns(violation),
@@ -93,7 +93,7 @@ impl Drawing<'_> {
         let server = self.lane_of(Party::Server(id));
         let lane = &mut self.lanes[server];
         let source = place.and_then(line_of).unwrap_or_default();
-        let (words, kind) = match *event {
+        let (text, kind) = match *event {
             ServerEvent::Starts(_) => return self.begins_incarnation(id),
             ServerEvent::Link(to, passes) => {
                 return self.links[id.group.0].set(id.number, to, passes);
@@ -147,18 +147,18 @@ impl Drawing<'_> {
                 (format!("`snapshot` up to {index} again"), Kind::Step)
             }
         };
-        self.say(server, words, kind);
+        self.say(server, text, kind);
     }
 
     fn saved(&mut self, server: usize, change: SaveChange, source: String) {
-        let words = match change {
+        let text = match change {
             SaveChange::RaftState => "saves",
             SaveChange::Snapshot if self.trace.has_erased_snapshot(self.now) => {
                 "erases its snapshot"
             }
             SaveChange::Snapshot => "saves a snapshot",
         };
-        let place = self.say_aside(server, words, Kind::Quiet);
+        let place = self.say_aside(server, text, Kind::Quiet);
         self.events[place].source = source;
     }
 }

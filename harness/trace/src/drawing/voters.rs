@@ -12,12 +12,12 @@ impl Drawing<'_> {
     pub(super) fn founded(&mut self, group: GroupIndex, initial_voters: &ServerSet) {
         for number in 0..self.trace.groups[group.0].len() {
             let lane = self.lane_of(Party::Server(ServerId { group, number }));
-            let words = if initial_voters.contains(&number) {
+            let text = if initial_voters.contains(&number) {
                 "is an initial voter"
             } else {
                 "is a non-voter"
             };
-            let place = self.say(lane, words, Kind::Step);
+            let place = self.say(lane, text, Kind::Step);
             self.events[place].now.voters = Some(format!("{initial_voters:?}"));
             self.events[place].now.is_spare = Some(!initial_voters.contains(&number));
             self.lanes[lane].voters = Some(initial_voters.clone().into());
@@ -46,11 +46,11 @@ impl Drawing<'_> {
             return;
         }
         self.lanes[server].target_declined = answer.err();
-        let words = match answer {
+        let text = match answer {
             Ok(()) => "accepts the target".to_owned(),
             Err(why) => format!("declines the target: {why:?}"),
         };
-        let place = self.say(server, words, Kind::Step);
+        let place = self.say(server, text, Kind::Step);
         self.events[place].source = source;
     }
 
@@ -80,10 +80,10 @@ impl Drawing<'_> {
         let count = self.trace.groups[group.0].len();
         for number in (before ^ &after).into_iter().filter(|number| *number < count) {
             let is_spare = !after.contains(&number);
-            let words =
+            let text =
                 format!("is {} by entry {index}", if is_spare { "removed" } else { "added" });
             let lane = self.lane_of(Party::Server(ServerId { group, number }));
-            let place = self.say(lane, words, Kind::Step);
+            let place = self.say(lane, text, Kind::Step);
             self.events[place].now.is_spare = Some(is_spare);
         }
         self.latest_voters.insert(group, (index, after));

@@ -21,7 +21,7 @@ pub struct Call {
     /// The called party.
     pub to: Party,
     /// The server in whose name the test calls.
-    pub player: Option<usize>,
+    pub scripted_peer: Option<usize>,
     /// The called method.
     pub method: &'static str,
     /// The meaning of the request for Raft.
@@ -136,12 +136,12 @@ impl Call {
     }
 
     /// The method and the fields of the request, for a sentence.
-    pub fn request_in_words(&self) -> String {
+    pub fn describe_request(&self) -> String {
         format!("{} {}", self.method, self.request.in_brief())
     }
 
     /// The fields of the reply, for a sentence.
-    pub fn reply_in_words(&self) -> String {
+    pub fn describe_reply(&self) -> String {
         self.reply.as_ref().map_or("nothing".to_owned(), |(_, body)| body.in_brief())
     }
 }

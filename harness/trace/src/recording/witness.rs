@@ -237,7 +237,7 @@ impl Trace {
             Some(Request::Snapshot(args)) => args.last,
             _ => EntryId::default(),
         };
-        let player = if from == Party::Test { sender(message.bytes()) } else { None };
+        let scripted_peer = if from == Party::Test { sender(message.bytes()) } else { None };
         let sender =
             self.context().map(|it| Context { place: guest::place_of(message.place()), ..it });
         if let Some(sender) = sender {
@@ -255,7 +255,7 @@ impl Trace {
         self.calls.push(Call {
             from,
             to,
-            player,
+            scripted_peer,
             method: message.method().method,
             rpc,
             entry,

@@ -60,13 +60,13 @@ struct SharedValues {
 /// A machine's program: several threads that use everything.
 fn busy(world: SharedValues) -> u32 {
     let own = Arc::new((Mutex::new(0), Condvar::new()));
-    let words = || TriesAllInDrop {
+    let describe = || TriesAllInDrop {
         living: world.to_living.clone(),
         by_hand: world.by_hand.clone(),
         own: Arc::default(),
         dead: world.dead.clone(),
     };
-    let _mine = words();
+    let _mine = describe();
     let (jobs, to_do) = bounded(1);
     let (results, done) = unbounded();
     let (hands, from_hand) = bounded(0);
@@ -74,10 +74,10 @@ fn busy(world: SharedValues) -> u32 {
     let worker = {
         let own = own.clone();
         let world = world.clone();
-        let words = words();
+        let describe = describe();
         let results = results.clone();
         thread::spawn(move || {
-            let _words = words;
+            let _words = describe;
             for job in to_do.iter() {
                 *world.shared.lock() += 1;
                 let mut guard = own.0.lock();
@@ -90,10 +90,10 @@ fn busy(world: SharedValues) -> u32 {
         })
     };
     let hand = {
-        let words = words();
+        let describe = describe();
         let table = table.clone();
         thread::spawn(move || {
-            let _words = words;
+            let _words = describe;
             for value in 0..3 {
                 *table.write() += 1;
                 hands.send(value).expect("somebody takes it");
@@ -102,9 +102,9 @@ fn busy(world: SharedValues) -> u32 {
     };
     let waiter = {
         let own = own.clone();
-        let words = words();
+        let describe = describe();
         thread::spawn(move || {
-            let _words = words;
+            let _words = describe;
             let mut guard = own.0.lock();
             own.1.wait_while(&mut guard, |sum| *sum < 3);
             own.1.wait_for(&mut guard, MILLI);
@@ -144,12 +144,12 @@ fn crash_at(config: &RunConfig, step: Option<u64>) -> (u64, RunReport) {
         let (by_hand, from_hand) = bounded(0);
         let world =
             SharedValues { dead: Arc::default(), to_living, by_hand, shared: Arc::default() };
-        let said = Arc::new(StdMutex::new(Vec::new()));
+        let values = Arc::new(StdMutex::new(Vec::new()));
         for receiver in [from_machine, from_hand] {
-            let said = said.clone();
+            let values = values.clone();
             thread::spawn(move || {
                 for value in receiver.iter() {
-                    said.lock().expect("nobody panics with it").push(value);
+                    values.lock().expect("nobody panics with it").push(value);
                 }
             });
         }
@@ -188,7 +188,7 @@ fn crash_at(config: &RunConfig, step: Option<u64>) -> (u64, RunReport) {
             "the lock that both machines use is free, and its value is complete: {shared}"
         );
         assert!(
-            !said.lock().expect("nobody panics with it").contains(&FROM_THE_GRAVE),
+            !values.lock().expect("nobody panics with it").contains(&FROM_THE_GRAVE),
             "destructors of killed threads send nothing"
         );
         // A new machine does the work that this one could not finish.
@@ -245,10 +245,10 @@ fn at_any_moment_under_the_real_clock() {
             let again = next.spawn("root", move || busy(world)).join();
             assert_eq!(again.ok(), Some(3 + 3), "round {round}: a restart works");
             for reader in readers {
-                let said = reader.join().expect("the channel ends with its senders");
+                let values = reader.join().expect("the channel ends with its senders");
                 assert!(
-                    !said.contains(&FROM_THE_GRAVE),
-                    "round {round}: destructors of killed threads send nothing: {said:?}"
+                    !values.contains(&FROM_THE_GRAVE),
+                    "round {round}: destructors of killed threads send nothing: {values:?}"
                 );
             }
         }

@@ -8,7 +8,7 @@ use labrt::time::Duration;
 use labrt_host::run;
 
 use crate::children::place;
-use crate::children::{assert_tells, config, last_words};
+use crate::children::{assert_tells, config, last_output};
 
 #[test]
 fn an_uncontended_std_lock_is_accepted() {
@@ -48,7 +48,7 @@ fn a_std_lock_held_for_a_moment_outside_the_run_is_accepted() {
 #[test]
 fn a_std_lock_held_by_another_lab_thread_ends_the_process() {
     let place = place!(11);
-    let text = last_words(|| {
+    let text = last_output(|| {
         run(&config(3), || {
             let lock = Arc::new(StdMutex::new(()));
             let theirs = lock.clone();
@@ -71,7 +71,7 @@ fn a_std_lock_held_by_another_lab_thread_ends_the_process() {
 #[test]
 fn a_std_channel_that_nobody_fills_ends_the_process() {
     let place = place!(4);
-    let text = last_words(|| {
+    let text = last_output(|| {
         run(&config(4), || {
             let (_sender, receiver) = std::sync::mpsc::channel::<()>();
             receiver.recv().ok();

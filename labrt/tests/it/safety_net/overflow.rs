@@ -5,7 +5,7 @@ use std::hint::black_box;
 use labrt::thread;
 use labrt_host::{Limits, RunConfig, run};
 
-use crate::children::{assert_tells, in_child, is_child, last_words, last_words_with};
+use crate::children::{assert_tells, in_child, is_child, last_output, last_output_with};
 
 const DEEP: u64 = 1 << 40;
 
@@ -29,7 +29,7 @@ fn a_deep_recursion_that_ends_is_accepted() {
 
 #[test]
 fn an_endless_recursion_is_named() {
-    let text = last_words(|| {
+    let text = last_output(|| {
         run(&config(), || {
             let overflowing = thread::Builder::new().name("overflowing".to_owned());
             overflowing.spawn(|| depth_of(DEEP)).expect("it starts").join().ok();
@@ -55,7 +55,7 @@ const BOXED_RECURSION: u32 = line!() - 4;
 /// The stack may end inside malloc, while the thread holds malloc's lock.
 #[test]
 fn a_recursion_that_allocates_is_named() {
-    let text = last_words(|| drop(run(&config(), || boxed_depth_of(DEEP))));
+    let text = last_output(|| drop(run(&config(), || boxed_depth_of(DEEP))));
     let place = format!("{}:{}", file!(), BOXED_RECURSION - 1);
     assert_tells(&text, "stack overflow", "main", &place, 4);
 }
@@ -87,6 +87,6 @@ fn depth_in_malloc(levels: u64) -> u64 {
 #[test]
 fn an_overflow_in_a_malloc_shared_with_the_watchdog_is_reported() {
     let environment = [("GLIBC_TUNABLES", "glibc.malloc.arena_max=1")];
-    let text = last_words_with(|| drop(run(&config(), || depth_in_malloc(DEEP))), &environment);
+    let text = last_output_with(|| drop(run(&config(), || depth_in_malloc(DEEP))), &environment);
     assert!(text.contains("seed 1 under the Virtual clock: stack overflow"), "{text}");
 }

@@ -10,7 +10,7 @@ use labrt::thread;
 use labrt_host::{Outcome, run};
 
 use crate::children::place;
-use crate::children::{STUCK, assert_tells, config, last_words, last_words_with};
+use crate::children::{STUCK, assert_tells, config, last_output, last_output_with};
 
 const STUCK_THREAD: &str = "a lab thread reaches no scheduling point";
 
@@ -32,7 +32,7 @@ fn a_long_computation_with_scheduling_points_is_accepted() {
 #[test]
 fn the_time_for_the_backtrace_of_a_panic_does_not_count() {
     let message = "long ".repeat(1 << 20);
-    let text = last_words(|| {
+    let text = last_output(|| {
         let mut config = config(1);
         config.limits.stuck = STUCK / 2;
         run(&config, || std::panic::panic_any::<String>(message)).unwrap()
@@ -63,7 +63,7 @@ fn cpu_time() -> Duration {
 #[test]
 fn a_loop_without_a_scheduling_point_ends_the_process() {
     let place = place!(5);
-    let text = last_words(|| {
+    let text = last_output(|| {
         run(&config(2), || {
             let looping = thread::Builder::new().name("looping".to_owned()).spawn(|| {
                 let mut number = 0_u64;
@@ -81,16 +81,16 @@ fn a_loop_without_a_scheduling_point_ends_the_process() {
 fn allocates_without_end() -> Outcome<()> {
     run(&config(3), || {
         loop {
-            let mut words: Vec<Vec<u8>> = (0..100).map(|size| vec![0; size * 10]).collect();
-            words.reverse();
-            black_box(&words);
+            let mut text: Vec<Vec<u8>> = (0..100).map(|size| vec![0; size * 10]).collect();
+            text.reverse();
+            black_box(&text);
         }
     })
 }
 
 #[test]
 fn a_loop_that_allocates_is_named() {
-    let text = last_words(|| drop(allocates_without_end()));
+    let text = last_output(|| drop(allocates_without_end()));
     assert!(text.contains(&format!("{STUCK_THREAD}, thread 'main'")), "{text}");
     assert!(text.contains(&format!("it is at {}:", file!())), "the message names the line: {text}");
 }
@@ -100,7 +100,7 @@ fn a_loop_that_allocates_is_named() {
 #[test]
 fn a_loop_in_a_malloc_shared_with_the_watchdog_is_reported() {
     let environment = [("GLIBC_TUNABLES", "glibc.malloc.arena_max=1")];
-    let text = last_words_with(|| drop(allocates_without_end()), &environment);
+    let text = last_output_with(|| drop(allocates_without_end()), &environment);
     assert!(text.contains(&format!("seed 3 under the Virtual clock: {STUCK_THREAD}")), "{text}");
 }
 
@@ -108,7 +108,7 @@ fn a_loop_in_a_malloc_shared_with_the_watchdog_is_reported() {
 #[test]
 fn a_loop_that_copies_much_memory_is_named_with_its_thread() {
     let place = place!(5);
-    let text = last_words(|| {
+    let text = last_output(|| {
         run(&config(9), || {
             let much = vec![1_u8; 32 << 20];
             loop {
@@ -122,7 +122,7 @@ fn a_loop_that_copies_much_memory_is_named_with_its_thread() {
 #[test]
 fn a_spin_on_a_std_atomic_ends_the_process() {
     let place = place!(5);
-    let text = last_words(|| {
+    let text = last_output(|| {
         run(&config(4), || {
             let flag = Arc::new(AtomicBool::new(false));
             let theirs = flag.clone();
@@ -139,7 +139,7 @@ fn a_spin_on_a_std_atomic_ends_the_process() {
 #[test]
 fn a_spin_on_the_labs_clock_ends_the_process() {
     let place = place!(4);
-    let text = last_words(|| {
+    let text = last_output(|| {
         run(&config(5), || {
             let begin = labrt::time::Instant::now();
             while begin.elapsed() < Duration::from_secs(1) {}
@@ -151,7 +151,7 @@ fn a_spin_on_the_labs_clock_ends_the_process() {
 #[test]
 fn a_wait_in_the_system_ends_the_process() {
     let place = place!(5);
-    let text = last_words(|| {
+    let text = last_output(|| {
         run(&config(6), || {
             let listener = std::net::TcpListener::bind("127.0.0.1:0");
             let listener = listener.expect("a port is free");
@@ -171,7 +171,7 @@ fn a_loop_in_a_destructor_ends_the_process() {
             }
         }
     }
-    let text = last_words(|| {
+    let text = last_output(|| {
         run(&config(7), || {
             let server = labrt_host::Machine::new("server");
             let thread = server.spawn("looping", || {
@@ -190,7 +190,7 @@ fn a_loop_in_a_destructor_ends_the_process() {
 #[test]
 fn an_event_that_never_ends_ends_the_process() {
     let places = [place!(4), place!(5)];
-    let text = last_words(|| {
+    let text = last_output(|| {
         run(&config(8), || {
             labrt_host::event::after(Duration::from_secs(1), || {
                 loop {

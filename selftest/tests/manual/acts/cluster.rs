@@ -5,7 +5,7 @@ use crate::shell::Shell;
 
 const PAGE: &str = "docs/real-cluster.md";
 
-pub(super) fn play(act: &Act, lab: &Shell) {
+pub(super) fn run(act: &Act, lab: &Shell) {
     let check = act.quote(PAGE, "./grade.sh cluster 3 --check").and("--kills 3");
     lab.run(&*check).succeeds_cleanly().says("PASS    the history is linearizable");
 

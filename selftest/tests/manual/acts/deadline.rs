@@ -48,8 +48,8 @@ fn grade_and_send_reports(act: &Act, course: &Shell) {
 fn answer_a_dispute(act: &Act, course: &Shell) {
     let of_results = format!("results-2A/{ANN}");
     let shortest = act.quote(GUIDE, "./grade.sh replay results-2A/ann");
-    let said = course.run(&*shortest.with("results-2A/ann", &of_results));
-    said.exits_with(1).says("\nsame    as expected");
+    let output = course.run(&*shortest.with("results-2A/ann", &of_results));
+    output.exits_with(1).says("\nsame    as expected");
     let named = act.quote(GUIDE, "./grade.sh replay results-2A/ann 2A");
     course.run(&*named.with("results-2A/ann", &of_results)).exits_with(1).says("re_election FAIL");
 

@@ -134,11 +134,11 @@ fn measure_figures(act: &Act, course: &Shell) {
 
     let overload = act.script(MEASURING, "export LAB_TESTS_OF_BATTERY").with("400", "2");
     let (build, runs) = overload.split_once('\n').expect("several commands");
-    let said = in_script(build, runs);
+    let output = in_script(build, runs);
     assert_eq!(
-        said.text.matches("FAIL  two servers act as the leader of one term").count(),
+        output.text.matches("FAIL  two servers act as the leader of one term").count(),
         2,
-        "{said}"
+        "{output}"
     );
 }
 

@@ -40,8 +40,8 @@ fn each_sample_is_real_output() {
         act.compare("docs/lab1.md", "1A::lost_messages FAIL", &failure(&lab, "1A::lost_messages"));
     });
     with_mutant(&course, "M7a", || {
-        let said = failure(&course, "4X::retry_after_refusal");
-        act.compare("docs/lab4.md", "4X::retry_after_refusal FAIL", &said);
+        let output = failure(&course, "4X::retry_after_refusal");
+        act.compare("docs/lab4.md", "4X::retry_after_refusal FAIL", &output);
     });
     with_mutant(&lab, "E10b", || {
         act.compare("docs/failures.md", "warning: ", &lab.run("cargo test 2A").succeeds());
@@ -49,16 +49,16 @@ fn each_sample_is_real_output() {
 
     let nap = "fn _nap() { std::thread::sleep(Default::default()) }\nimpl ";
     with_change(&lab, "raft/src/election.rs", ("impl ", nap), || {
-        let said = lab.run("./grade.sh 2A --clock virtual").succeeds();
-        act.compare_words("docs/platforms.md", "warning raft/src", &said);
+        let output = lab.run("./grade.sh 2A --clock virtual").succeeds();
+        act.compare_without_digits("docs/platforms.md", "warning raft/src", &output);
     });
     with_mutant(&lab, "E4b", || {
-        let said = lab.run("./grade.sh stress 2A --runs 100").exits_with(1);
-        act.compare("docs/stress.md", "test ", &said);
+        let output = lab.run("./grade.sh stress 2A --runs 100").exits_with(1);
+        act.compare("docs/stress.md", "test ", &output);
     });
     with_change(&lab, "raft/src/timing.rs", ("400..=800", "60000..=80000"), || {
-        let said = lab.run("LAB_CLOCK=real cargo test 2A::initial_election").exits_with(101);
-        act.compare_words("docs/design/overload.md", "late ", &said);
+        let output = lab.run("LAB_CLOCK=real cargo test 2A::initial_election").exits_with(101);
+        act.compare_without_digits("docs/design/overload.md", "late ", &output);
     });
     act.end();
 }

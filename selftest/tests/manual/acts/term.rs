@@ -44,7 +44,7 @@ fn name(parts: &str) -> &str {
     &parts[..2]
 }
 
-pub(super) fn play() {
+pub(super) fn run() {
     let act = Act::begin(NAME);
     let course = course::checkout(&act);
     let [published, ann] = ["lab-2026", "my-lab"].map(|it| Shell::at(act.folder.join(it)));
@@ -70,7 +70,7 @@ pub(super) fn play() {
         term.grade(parts);
     }
     term.merge(&out.join(" "));
-    cluster::play(&term.act, &term.ann);
+    cluster::run(&term.act, &term.ann);
     term.act.end();
 }
 
@@ -97,10 +97,11 @@ impl Term {
         for (shell, command) in
             [(&self.course, publish.with("2C", parts)), (&self.published, fetch)]
         {
-            let mut said =
+            let mut output =
                 shell.run(&*command).succeeds_cleanly().does_not_say("grading.toml` is replaced");
             for part in parts.split(' ') {
-                said = said.says(&format!("adds    part {part}, with {} points", points_of(part)));
+                output =
+                    output.says(&format!("adds    part {part}, with {} points", points_of(part)));
             }
         }
         assert!(work() == before, "the update has changed Ann's sources");
@@ -122,8 +123,8 @@ impl Term {
 
     fn fail_as_unwritten(&self, page: &str, part: &str) {
         let command = self.act.quote(page, &format!("cargo test {part}"));
-        let said = self.ann.run(&*command).exits_with(101).has_run(tests_of(part));
-        said.says("\nnext    write `").says(" 0 passed;").does_not_say("\nwarning");
+        let output = self.ann.run(&*command).exits_with(101).has_run(tests_of(part));
+        output.says("\nnext    write `").says(" 0 passed;").does_not_say("\nwarning");
     }
 
     /// `due` are the parts of this deadline, and `out` all parts so far.
@@ -184,8 +185,8 @@ impl Term {
             _ => course::grading_with_secret(act),
         };
         let script = script.with("zip 2A", &format!("zip {parts}"));
-        let said = course.run(&*script.with("-2A", &format!("-{deadline}")));
-        said.exits_with(if deadline == "4B" { 1 } else { 0 }).does_not_say("\nwarning");
+        let output = course.run(&*script.with("-2A", &format!("-{deadline}")));
+        output.exits_with(if deadline == "4B" { 1 } else { 0 }).does_not_say("\nwarning");
 
         let results = format!("results-{deadline}");
         let points = points_of(parts);

@@ -73,9 +73,8 @@ impl<'a> Calls<'a> {
         if target.is_empty() {
             target.insert(peer);
         }
-        let words =
-            format!("if server {server} leads, it gets the target configuration {target:?}");
-        self.cluster.describe_phase(&words);
+        let text = format!("if server {server} leads, it gets the target configuration {target:?}");
+        self.cluster.describe_phase(&text);
         let operator = Operator::new(self.cluster, &[server], Some(&target));
         self.change.insert(operator.with_commands_after(Duration::from_millis(50))).call();
     }

@@ -12,4 +12,4 @@ mod freeze;
 mod round;
 mod trial;
 
-pub(crate) use trial::{is_drawn, limit_parameters, play_with_changes, play_with_fixed_voters};
+pub(crate) use trial::{is_drawn, limit_parameters, run_with_changes, run_with_fixed_voters};

@@ -52,7 +52,7 @@ impl<'a> Round<'a> {
     }
 
     /// Afterwards all servers are up and connected, but some messages may still be held.
-    pub(super) fn play(&mut self) {
+    pub(super) fn run(&mut self) {
         self.step(0.3, Self::leave_peer_behind);
         self.step(0.15, Self::delay_applies);
         self.step(1.0, |it, _| it.held = Some(it.freeze.begin(it.cluster, it.moment)));

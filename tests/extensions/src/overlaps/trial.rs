@@ -36,7 +36,7 @@ pub(crate) fn limit_parameters(lab: &Lab) {
 }
 
 /// After each round, commands and reads must succeed.
-pub(crate) fn play_with_fixed_voters(world: &RaftSubject, seeds: &mut Random) {
+pub(crate) fn run_with_fixed_voters(world: &RaftSubject, seeds: &mut Random) {
     const CALLS: &[Call] = &[Write, Read, Transfer, Transfer];
     let cluster = world.cluster();
     let settle = || Settled {
@@ -45,14 +45,14 @@ pub(crate) fn play_with_fixed_voters(world: &RaftSubject, seeds: &mut Random) {
     };
     for_each_round(cluster, seeds, |random| {
         let mut round = Round::draw(cluster, &settle(), CALLS, random);
-        round.play();
+        round.run();
         round.finish(&settle());
         check_reads_finish(cluster, world.patience());
     });
 }
 
 /// After each round, a configuration must settle. A partition may then show which voters the servers count.
-pub(crate) fn play_with_changes(world: &RaftSubject, seeds: &mut Random) {
+pub(crate) fn run_with_changes(world: &RaftSubject, seeds: &mut Random) {
     const CALLS: &[Call] =
         &[Write, Read, Transfer, Transfer, Change, Change, Change, Change, Change, Change];
     let cluster = world.cluster();
@@ -60,7 +60,7 @@ pub(crate) fn play_with_changes(world: &RaftSubject, seeds: &mut Random) {
     for_each_round(cluster, seeds, |random| {
         let before = settle(draw_voters(cluster, random));
         let mut round = Round::draw(cluster, &before, CALLS, random);
-        round.play();
+        round.run();
         // A further change could repair the voters of a server before the probe sees them.
         let after = settle(members(&cluster.voters()));
         let leader = before.tenure.leader;
@@ -81,9 +81,9 @@ pub(crate) fn play_with_changes(world: &RaftSubject, seeds: &mut Random) {
     });
 }
 
-fn for_each_round(cluster: &Cluster, seeds: &mut Random, mut play: impl FnMut(&mut Random)) {
+fn for_each_round(cluster: &Cluster, seeds: &mut Random, mut run: impl FnMut(&mut Random)) {
     for _ in (0..ROUNDS).take_while(|_| has_budget(cluster)) {
-        play(&mut Random::seed_from_u64(seeds.random()));
+        run(&mut Random::seed_from_u64(seeds.random()));
     }
 }
 

@@ -23,7 +23,7 @@ pub(crate) fn transfers_and_reads(lab: &Lab) {
     check_reads_finish(world.cluster(), world.patience());
     let mut readers = None;
     let mut transfers = None;
-    world.play(lab, trial, &mut |boundary, world, random| {
+    world.run(lab, trial, &mut |boundary, world, random| {
         let cluster = world.cluster();
         // Each step has its own random numbers, so it keeps its choices when others are left out.
         let mut step = || {
@@ -59,7 +59,7 @@ fn overlap_calls(lab: &Lab) {
     lab.lift_time_limits();
     lab.network().set_long_delays(false);
     check_reads_finish(world.cluster(), world.patience());
-    overlaps::play_with_fixed_voters(&world, &mut seeds);
+    overlaps::run_with_fixed_voters(&world, &mut seeds);
 }
 
 pub(super) fn start_reads(cluster: &Cluster, mut random: Random) -> Readers {

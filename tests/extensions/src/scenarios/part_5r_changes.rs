@@ -13,7 +13,7 @@ use rand::RngExt;
 use rand::seq::IndexedRandom;
 
 use super::part_5r_calls::{start_reads, start_transfers};
-use super::part_5r_successions::play_succession;
+use super::part_5r_successions::run_succession;
 use super::*;
 use crate::membership::probe::{ELECTION_TIME, check_quorum_commits, probe};
 use crate::membership::stories::{
@@ -42,7 +42,7 @@ pub(crate) fn changes(lab: &Lab) {
     if overlaps::is_drawn(OVERLAP_ODDS) {
         overlaps::limit_parameters(lab);
         lab.draw(&FEW_SERVERS);
-        return overlaps::play_with_changes(&draw_world(lab, &mut seeds), &mut seeds);
+        return overlaps::run_with_changes(&draw_world(lab, &mut seeds), &mut seeds);
     }
     let mut world = draw_world(lab, &mut seeds);
     let cluster = &world.cluster().clone();
@@ -58,7 +58,7 @@ pub(crate) fn changes(lab: &Lab) {
         let has_reads = random.random_bool(0.25);
         let own = Random::seed_from_u64(random.random());
         let readers = (has_reads && lab.begin_step().is_none()).then(|| start_reads(cluster, own));
-        play_phase(&mut world, &settled, random);
+        run_phase(&mut world, &settled, random);
         heal(cluster);
         if random.random_bool(0.3) {
             repeat_old_requests(lab, random);
@@ -94,7 +94,7 @@ fn draw_world(lab: &Lab, random: &mut Random) -> RaftSubject {
     world
 }
 
-fn play_phase(world: &mut RaftSubject, settled: &Settled, random: &mut Random) {
+fn run_phase(world: &mut RaftSubject, settled: &Settled, random: &mut Random) {
     let cluster = &world.cluster().clone();
     let limit = world.patience();
     match random.random_range(0..15) {
@@ -116,7 +116,7 @@ fn play_phase(world: &mut RaftSubject, settled: &Settled, random: &mut Random) {
                 );
             }
         }
-        11.. => play_succession(cluster, settled, random),
+        11.. => run_succession(cluster, settled, random),
         _ => match settled.spares(cluster).choose(random) {
             Some(spare) => drop(add_absent_spare(cluster, settled, *spare, limit)),
             None => interrupt_changes(cluster, random),

@@ -17,7 +17,7 @@ use crate::membership::stories::{STEP_TIME, describe_target, step_through};
 use crate::membership::targets::{Operator, Settled, outside_of};
 
 /// Only safety counts: the cluster compares the applied entries.
-pub(super) fn play_succession(cluster: &Cluster, settled: &Settled, random: &mut Random) {
+pub(super) fn run_succession(cluster: &Cluster, settled: &Settled, random: &mut Random) {
     let mut leader = settled.tenure.leader;
     let mut side = draw_side(cluster, &settled.voters, leader, random);
     Cuts::split(cluster, &side);

@@ -249,7 +249,7 @@ fn teams(entries: &mut [Entry]) -> Vec<Vec<&mut Entry>> {
 /// A member with an empty cell is as late as the partners with the same upload, if they agree.
 fn share_lateness(team: &mut Team<'_>) {
     let is_stated =
-        |entry: &Entry| !matches!(entry.lateness(), Lateness::Unsaid | Lateness::NoUpload);
+        |entry: &Entry| !matches!(entry.lateness(), Lateness::NotStated | Lateness::NoUpload);
     for at in 0..team.len() {
         let entry = &team[at];
         let is_sender =

@@ -86,13 +86,13 @@ fn copy_lateness(entry: &mut Entry, known: &Student) {
 }
 
 fn by_order(entry: &Entry, exported: u64, last: Option<u64>) -> Option<String> {
-    let (order, words) = match entry.work.upload() {
+    let (order, text) = match entry.work.upload() {
         Some(upload) => (upload.order?, "the grader has only"),
         None => (last?, "the download ends with"),
     };
     let is_newer = exported < order && entry.work.upload().is_some() && !entry.has_typed_days();
     (order < exported || is_newer)
-        .then(|| format!("the export names upload {exported}, and {words} {order}"))
+        .then(|| format!("the export names upload {exported}, and {text} {order}"))
 }
 
 fn by_time(

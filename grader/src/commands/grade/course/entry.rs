@@ -110,7 +110,7 @@ impl Entry {
 
     /// The lateness in the roster.
     pub(super) fn lateness(&self) -> Lateness {
-        self.member.as_ref().map_or(Lateness::Unsaid, |member| member.lateness)
+        self.member.as_ref().map_or(Lateness::NotStated, |member| member.lateness)
     }
 
     /// Whether the upload can be late, and only the roster or the late policy could say how late.

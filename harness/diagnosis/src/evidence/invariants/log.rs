@@ -116,14 +116,14 @@ impl<'a> FailedRun<'a> {
                 index => format!("only index {index}"),
             };
             let name = self.name(follower);
-            let words =
+            let text =
                 format!("{path} is {value}, but {name} has acknowledged {what} in this term");
             let write = step.last_write(|state| {
                 let all = state.match_indexes(servers.len());
                 all.into_iter().find(|(_, field)| field.path == path)
             });
             let rule = if is_election { Some(E12) } else { self.rule_of_reply(step) };
-            Some(Broken { write, rule, ..step.broken(path, words, Damage::MatchIndex(value)) })
+            Some(Broken { write, rule, ..step.broken(path, text, Damage::MatchIndex(value)) })
         };
         set.iter().map(|(it, field)| (*it, check(servers[*it], &field.path, field.value))).collect()
     }
@@ -186,7 +186,7 @@ impl<'a> FailedRun<'a> {
             return None;
         }
         let is_follower = requests.to(step.server, term).next().is_some();
-        let words = if is_follower {
+        let text = if is_follower {
             format!("the requests of this term let {name} commit only up to index {confirmed}")
         } else {
             let holders = held.iter().filter(|index| new.value <= **index).count() - 1;
@@ -195,8 +195,8 @@ impl<'a> FailedRun<'a> {
                 "{name} has acknowledgements for that index from {holders} of its {peers} in this term"
             )
         };
-        let words = format!("{} is {}, but {words}", new.path, new.value);
-        let broken = step.broken(&new.path, words, Damage::Entries(allowed + 1..=new.value));
+        let text = format!("{} is {}, but {text}", new.path, new.value);
+        let broken = step.broken(&new.path, text, Damage::Entries(allowed + 1..=new.value));
         let rule = if is_follower { None } else { Some(C2) };
         Some(Broken { until: at + RECENTLY, rule, ..broken })
     }
@@ -214,7 +214,7 @@ impl<'a> FailedRun<'a> {
         let accepted = || requests.to(step.server, step.term).filter(|call| call.is_accepted());
         let earlier = accepted().filter(|call| call.answered() < Some(at));
         let held = earlier.filter_map(|call| call.rpc.last()).max().filter(|held| last < *held)?;
-        let words = format!(
+        let text = format!(
             "{} has lost its last {}, but {} has acknowledged index {held} to this leader",
             new.path,
             counted(old.len() - new.value.len(), "entry", "entries"),
@@ -222,7 +222,7 @@ impl<'a> FailedRun<'a> {
         );
         let again = accepted().filter(|call| Some(held) <= call.rpc.last());
         let repaired = again.filter_map(Call::answered).filter(|answered| at < *answered).min();
-        let broken = step.broken(&new.path, words, Damage::Entries(last + 1..=held));
+        let broken = step.broken(&new.path, text, Damage::Entries(last + 1..=held));
         Some(Broken { until: repaired.unwrap_or(Duration::MAX), rule: Some(A2), ..broken })
     }
 }
@@ -234,6 +234,6 @@ fn check_rising(step: &Step<'_>) -> Option<Broken> {
         before.last_applied().zip(after.last_applied()),
     ];
     let (old, new) = pairs.into_iter().flatten().find(|(old, new)| new.value < old.value)?;
-    let words = format!("{} has fallen without a restart", new.path);
-    Some(step.broken(&new.path, words, Damage::Applied(new.value + 1..=old.value)))
+    let text = format!("{} has fallen without a restart", new.path);
+    Some(step.broken(&new.path, text, Damage::Applied(new.value + 1..=old.value)))
 }

@@ -140,11 +140,11 @@ impl FailedRun<'_> {
                 let line = self.tell_write_of(broken, place);
                 // The same step may have saved before that write, and the trail then shows that save too.
                 let name = self.name(broken.server);
-                let words = format!(
+                let text = format!(
                     "{name} saved nothing between its change of {} and its crash",
                     broken.path
                 );
-                self.tell_timeless(broken.server, words, None);
+                self.tell_timeless(broken.server, text, None);
                 self.tell_restart(broken.server, broken.at, None);
                 line
             }

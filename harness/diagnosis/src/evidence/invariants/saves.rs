@@ -50,13 +50,13 @@ impl FailedRun<'_> {
                 return None;
             }
             let (indexes, promise) = self.promised_entries(step, committed)?;
-            let words = format!(
+            let text = format!(
                 "{} has lost index {}, which {} had {promise}",
                 log.path,
                 indexes.end(),
                 self.name(server)
             );
-            let broken = step.broken(&log.path, words, Damage::Entries(indexes));
+            let broken = step.broken(&log.path, text, Damage::Entries(indexes));
             Some(Broken {
                 origin: Origin::Unsaved(step.place),
                 at: restart,

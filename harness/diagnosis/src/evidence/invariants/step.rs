@@ -80,7 +80,7 @@ impl Step<'_> {
         self.section.versions.windows(2).rfind(|pair| value(&pair[0]) != value(&pair[1]))?[1].place
     }
 
-    pub(super) fn broken(&self, path: &str, words: String, damage: Damage) -> Broken {
+    pub(super) fn broken(&self, path: &str, text: String, damage: Damage) -> Broken {
         Broken {
             server: self.server,
             at: self.section.began,
@@ -88,7 +88,7 @@ impl Step<'_> {
             origin: Origin::Section(self.place),
             path: path.to_owned(),
             write: None,
-            words,
+            words: text,
             damage,
             rule: None,
             until: Duration::MAX,

@@ -21,10 +21,10 @@ impl FailedRun<'_> {
             let old_term = step.before.term().map_or(0, |term| term.value);
             let has_other_vote = old_term == step.term && step.before.vote() != step.after.vote();
             if (step.term < old_term || has_other_vote)
-                && let Some((path, words, damage)) =
+                && let Some((path, text, damage)) =
                     self.contradiction(step.server, step.section.began, &step.after)
             {
-                all.push(step.broken(&path, words, damage));
+                all.push(step.broken(&path, text, damage));
             }
         }
         for server in self.servers(group) {
@@ -46,7 +46,7 @@ impl FailedRun<'_> {
     ) -> Option<Broken> {
         let (_, make) = restored.after?;
         let state = PaperState::of(make.after()?);
-        let (path, words, damage) = self.contradiction(server, at, &state)?;
+        let (path, text, damage) = self.contradiction(server, at, &state)?;
         let last_save = self.last_save(server, at).map(|save| save.at);
         let last_write = restored.before.iter().rev().find_map(|(place, section)| {
             let has_written = |pair: &&[lab_trace::Version]| {
@@ -65,7 +65,7 @@ impl FailedRun<'_> {
             origin,
             path,
             write: None,
-            words,
+            words: text,
             damage,
             rule: matches!(origin, Origin::Unsaved(_)).then_some(P1),
             until: Duration::MAX,
@@ -84,9 +84,8 @@ impl FailedRun<'_> {
         let term = state.term()?;
         let shown = self.term_before(server, at);
         if term.value < shown {
-            let words =
-                format!("{} is {}, but {name} has sent term {shown}", term.path, term.value);
-            return Some((term.path, words, Damage::Terms(term.value..=shown)));
+            let text = format!("{} is {}, but {name} has sent term {shown}", term.path, term.value);
+            return Some((term.path, text, Damage::Terms(term.value..=shown)));
         }
         let vote = state.vote()?;
         let term = term.value;
@@ -98,11 +97,11 @@ impl FailedRun<'_> {
         }
         // A server may forget a vote that it never gives again, for example because it has won.
         given(Duration::MAX).find(|other| *other != candidate)?;
-        let words = format!(
+        let text = format!(
             "{} has lost the vote that {name} gave to server {candidate} in term {term}",
             vote.path
         );
-        Some((vote.path, words, Damage::Terms(term..=term)))
+        Some((vote.path, text, Damage::Terms(term..=term)))
     }
 }
 
@@ -113,5 +112,5 @@ fn candidate_of(voter: Party, term: u64, call: &Call, at: Duration) -> Option<us
     if call.rpc != (Rpc::Vote { term }) || !(is_own || is_granted) {
         return None;
     }
-    call.player.or(call.from.number_in(voter.group()?))
+    call.scripted_peer.or(call.from.number_in(voter.group()?))
 }

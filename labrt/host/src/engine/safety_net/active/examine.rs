@@ -128,7 +128,7 @@ fn tell(heartbeat: &Heartbeat, engine: Option<&Engine>, why: Suspicion, frames: 
     } else {
         backtraces::frame_to_name(frames)
     };
-    let place = frame.map_or("in code whose lines are not known".to_owned(), LabFrame::in_words);
+    let place = frame.map_or("in code whose lines are not known".to_owned(), LabFrame::describe);
     let message = match why {
         Suspicion::Waits(slept) if !has_overflowed => format!(
             "it has waited {place} for {:.1} s of wall time\n\
