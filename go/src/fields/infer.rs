@@ -172,8 +172,9 @@ impl Evidence<'_> {
         let spelling = role.spelling_of(&field.path);
         if role == Role::Entries {
             let mut commands = Role::EntryCommand.candidates(self.method);
-            let has_command = commands
-                .any(|it| self.method.list_around(it).is_some_and(|it| it.path == field.path));
+            let has_command = commands.any(|command| {
+                self.method.list_around(command).is_some_and(|list| list.path == field.path)
+            });
             return (has_command || spelling == Spelling::Exact).then_some(plain);
         }
         if matches!(role, Role::EntryCommand | Role::Data) {
@@ -211,7 +212,9 @@ impl Evidence<'_> {
             FieldKind::Bytes => run.has_snapshot(it, method),
             _ => run.first_entry(it, method).is_some(),
         });
-        loaded.all(|it| it.value(&field.path).and_then(|it| it.as_bytes()).is_some_and(is_payload))
+        loaded.all(|sample| {
+            sample.value(&field.path).and_then(|value| value.as_bytes()).is_some_and(is_payload)
+        })
     }
 
     /// Whether a field that is never set, or always true, would have had a wrong value.

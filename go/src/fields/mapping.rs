@@ -91,7 +91,11 @@ impl Mapping {
         let (service, rest) = full_path.split_once('.')?;
         let (method, path) = rest.split_once('.')?;
         let method = self.0.get(method).filter(|it| it.service == service)?;
-        method.fields.iter().find(|(_, it)| it.path == path).map(|(role, it)| (*role, it))
+        method
+            .fields
+            .iter()
+            .find(|(_, field)| field.path == path)
+            .map(|(role, field)| (*role, field))
     }
 
     /// Whether the battery can read and write this kind of message.

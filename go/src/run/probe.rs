@@ -148,7 +148,8 @@ impl Probe {
 
     fn stable_leader(&self) -> Option<usize> {
         let leader = |all: &[ServerState]| {
-            let term = all.iter().filter(|it| !it.is_isolated).map(|it| it.term).max()?;
+            let term =
+                all.iter().filter(|server| !server.is_isolated).map(|server| server.term).max()?;
             all.iter().position(|it| it.is_leader && !it.is_isolated && it.term == term)
         };
         // The server that returns still believes that it leads.

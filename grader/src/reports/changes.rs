@@ -100,7 +100,9 @@ fn of_reports(old: Option<&Report>, new: &Report, mut why: Vec<String>) -> Vec<S
 /// For the report of a term.
 fn of_parts(old: Option<&Report>, new: &Report) -> Vec<String> {
     let points = |report: Option<&Report>, part: &str| {
-        report.and_then(|it| it.part(part)).map_or("none".to_owned(), |it| number(it.score.points))
+        report
+            .and_then(|report| report.part(part))
+            .map_or("none".to_owned(), |result| number(result.score.points))
     };
     let mut why = Vec::new();
     for part in super::part_names(old.into_iter().chain([new])) {

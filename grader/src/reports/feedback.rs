@@ -70,7 +70,8 @@ fn address<'a>(
     roster: Option<&Roster>,
     reports: &'a [Report],
 ) -> (Vec<Feedback<'a>>, Vec<&'a String>) {
-    let members = || roster.into_iter().filter(|it| it.lms == lms).flat_map(|it| &it.members);
+    let members =
+        || roster.into_iter().filter(|roster| roster.lms == lms).flat_map(|roster| &roster.members);
     let by_id: BTreeMap<&String, &Member> =
         members().filter_map(|it| Some((it.id.as_ref()?, it))).collect();
     let by_sender: BTreeMap<&String, &Member> = members().map(|it| (&it.sender, it)).collect();

@@ -130,11 +130,10 @@ impl RunReport {
             has_panicked: finding.as_ref().is_some_and(|finding| finding.panicked),
             notes: typed_notes.iter().map(ToString::to_string).collect(),
             typed_notes,
-            rule: failure
-                .as_ref()
-                .filter(|_| verdict == Verdict::Fail)
-                .and_then(Failure::rule)
-                .map(str::to_owned),
+            rule: match &failure {
+                Some(failure) if verdict == Verdict::Fail => failure.rule().map(str::to_owned),
+                _ => None,
+            },
             failure,
         }
     }
@@ -177,7 +176,10 @@ impl RunReport {
 
     /// Why it failed, if the penalty for that is capped.
     pub(crate) fn minor(&self) -> Option<&Minor> {
-        self.failure.as_ref().filter(|_| self.verdict.is_failure())?.minor.as_ref()
+        if !self.verdict.is_failure() {
+            return None;
+        }
+        self.failure.as_ref()?.minor.as_ref()
     }
 
     pub(crate) fn fails_in_full(&self) -> bool {

@@ -97,7 +97,7 @@ pub(crate) fn identify(seekers: &[Identity], candidates: &[Identity]) -> Vec<Mat
     let mut suggested = vec![BTreeSet::new(); seekers.len()];
     let mut taken = BTreeSet::new();
     let proofs: BTreeSet<Proof> =
-        seekers.iter().flat_map(|it| &it.keys).map(|it| it.proof).collect();
+        seekers.iter().flat_map(|seeker| &seeker.keys).map(|key| key.proof).collect();
     for proof in proofs {
         let mut free = BTreeMap::<&str, Vec<usize>>::new();
         for (at, candidate) in candidates.iter().enumerate().filter(|(at, _)| !taken.contains(at)) {

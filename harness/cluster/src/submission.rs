@@ -222,11 +222,11 @@ impl Submission {
     pub fn limited_to(self, crates: &[StudentCrate]) -> Self {
         let is_kept = |krate| crates.is_empty() || crates.contains(&krate);
         Self {
-            make_raft: self.make_raft.filter(|_| is_kept(StudentCrate::Raft)),
-            kvsrv: self.kvsrv.filter(|_| is_kept(StudentCrate::KvSrv)),
-            kv: self.kv.filter(|_| is_kept(StudentCrate::KvRaft)),
-            ctrler: self.ctrler.filter(|_| is_kept(StudentCrate::ShardCtrler)),
-            shardkv: self.shardkv.filter(|_| is_kept(StudentCrate::ShardKv)),
+            make_raft: if is_kept(StudentCrate::Raft) { self.make_raft } else { None },
+            kvsrv: if is_kept(StudentCrate::KvSrv) { self.kvsrv } else { None },
+            kv: if is_kept(StudentCrate::KvRaft) { self.kv } else { None },
+            ctrler: if is_kept(StudentCrate::ShardCtrler) { self.ctrler } else { None },
+            shardkv: if is_kept(StudentCrate::ShardKv) { self.shardkv } else { None },
             ..self
         }
     }

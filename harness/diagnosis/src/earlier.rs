@@ -97,6 +97,7 @@ pub(crate) fn missing_save(notes: &Notes) -> Option<(Breach, RuleId)> {
         let rule = breach.rules.iter().find(|rule| rules.contains(rule))?;
         Some((breach, RuleId::parse(rule)?))
     };
-    let unsaved = notes.warnings.iter().map(|it| it.breach).filter(|it| it.is_missing_save);
+    let unsaved =
+        notes.warnings.iter().map(|warning| warning.breach).filter(|breach| breach.is_missing_save);
     unsaved.filter_map(with_common_rule).min_by_key(|(it, _)| it.severity != Severity::Hazard)
 }

@@ -58,11 +58,12 @@ pub(crate) fn is_linked(earlier: &Violation, run: &Run<'_>) -> bool {
     if is_panic && !is_assertion && !is_same_server {
         return false;
     }
-    // The checkers know whether a crash has lost something that was not saved. A violation without a term
-    // comes from the scenario, which has provoked it for its next check.
-    let Some(term) = earlier.term().filter(|_| !earlier.breach.is_missing_save) else {
+    // The checkers know whether a crash has lost something that was not saved.
+    if earlier.breach.is_missing_save {
         return true;
-    };
+    }
+    // A violation without a term comes from the scenario, which has provoked it for its next check.
+    let Some(term) = earlier.term() else { return true };
     if matches!(RuleId::first_of(earlier.breach.rules), Some(E5 | E8)) {
         // A vote decides nothing but the election of its term.
         return harm.term == term;

@@ -47,7 +47,7 @@ impl<'a> Transit<'a> {
         let method = message.method().method;
         let bytes = message.request_value().bytes();
         let pre_votes = self.directory.pre_votes(to.group);
-        let sender = peer.filter(|_| *stage == Stage::RequestSent);
+        let sender = if *stage == Stage::RequestSent { peer } else { None };
         let fields = Fields::of(bytes);
         if sender.is_some() {
             self.directory.detector.learn(&fields);

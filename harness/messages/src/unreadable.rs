@@ -40,7 +40,8 @@ pub fn unreadable_value(message: &[u8]) -> Option<String> {
     let Some(elements) = entries.elements() else {
         return Some(describe("entries", entries, "a list"));
     };
-    let term = elements.filter_map(|it| find(it, "term")).find(|it| number(*it).is_none())?;
+    let term =
+        elements.filter_map(|entry| find(entry, "term")).find(|term| number(*term).is_none())?;
     Some(format!("an entry's {}", describe("term", term, "an integer")))
 }
 

@@ -48,7 +48,10 @@ pub fn escalate(cluster: &Cluster) {
 
 fn switch_sides(cluster: &Cluster, shared: &[usize], sides: [&[usize]; 2], random: &mut Random) {
     cluster.describe_step("the test follows up a latent violation: all are up and connected");
-    cluster.all().filter(|it| !cluster.is_up(*it)).for_each(|it| cluster.start_server(it));
+    cluster
+        .all()
+        .filter(|server| !cluster.is_up(*server))
+        .for_each(|server| cluster.start_server(server));
     cluster.connect_only(&cluster.everyone());
     cluster.sleep_ms(1000);
     // So both sides begin in the same term, and without a leader.

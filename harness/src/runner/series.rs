@@ -91,7 +91,7 @@ impl Runner<'_> {
                 if missed.is_some() {
                     run.add_note(Note::OtherSeed);
                 }
-                return minor.filter(|_| !is_final(&run)).unwrap_or(run);
+                return if is_final(&run) { run } else { minor.unwrap_or(run) };
             }
             missed.get_or_insert(run);
         }

@@ -42,7 +42,10 @@ pub(super) fn missing_code(results: &[(&Test, &TestResult)]) -> String {
         let count = counted(unwritten.len(), "test reaches", "tests reach");
         text += &format!("missing {count} code that is not written yet\n");
     }
-    text + &unwritten.iter().find_map(|it| it.next_step()).map_or(String::new(), |it| it + "\n")
+    text + &unwritten
+        .iter()
+        .find_map(|failure| failure.next_step())
+        .map_or(String::new(), |step| step + "\n")
 }
 
 fn penalty(failures: &[&Failure], battery: Battery<'_>) -> String {

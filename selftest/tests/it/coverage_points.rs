@@ -42,7 +42,7 @@ fn count(coverage: &Coverage, situation: &[Circumstance]) -> u64 {
 }
 
 fn has(coverage: &Coverage, circumstance: Circumstance) -> bool {
-    coverage.reached.keys().any(|it| it.circumstances().any(|it| it == circumstance))
+    coverage.reached.keys().any(|point| point.circumstances().any(|other| other == circumstance))
 }
 
 fn calm(lab: &Lab) {

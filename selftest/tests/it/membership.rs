@@ -116,7 +116,9 @@ fn the_picture_shows_who_votes_at_each_moment() {
     let config = RunConfig::virtual_time(1);
     let submission = Submission::of::<extended_raft::Raft>();
     let (_, picture) = run_with_picture(Battery::of(TESTS), &test, submission, &config);
-    let of = |lane| picture.events.iter().filter(move |it| it.lane == lane).map(|it| &it.now);
+    let of = |lane| {
+        picture.events.iter().filter(move |event| event.lane == lane).map(|event| &event.now)
+    };
     let spare_times = |lane| Vec::from_iter(of(lane).filter_map(|now| now.is_spare));
     assert_eq!(spare_times(0), [false, true], "a founder leaves");
     assert_eq!(spare_times(3), [true, false, true, false], "a spare joins twice");

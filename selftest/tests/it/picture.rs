@@ -11,7 +11,8 @@ fn servers(picture: &Picture) -> Vec<(u64, String)> {
         let mut standing = "";
         let mut term = 0;
         let mut applied = 0;
-        for now in picture.events.iter().filter(|it| it.lane == lane).map(|it| &it.now) {
+        for now in picture.events.iter().filter(|event| event.lane == lane).map(|event| &event.now)
+        {
             standing = match now.standing {
                 Some(Standing::Connected) => "",
                 Some(Standing::CutOff) => ", cut off",

@@ -109,7 +109,9 @@ mod tests {
         let listener = TcpListener::bind("127.0.0.1:0").expect("a port");
         let near = TcpStream::connect(listener.local_addr().expect("an address"));
         let far = listener.accept().map(|(stream, _)| stream);
-        [near, far].map(|it| it.and_then(|it| Connection::new(it, read_timeout)).expect("a stream"))
+        [near, far].map(|stream| {
+            stream.and_then(|stream| Connection::new(stream, read_timeout)).expect("a stream")
+        })
     }
 
     #[test]

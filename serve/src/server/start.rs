@@ -117,7 +117,7 @@ fn serve(args: &ServeArgs, resources: Resources) -> Result<(), Error> {
 
     announce(args, &for_peers, &for_clients).map_err(Error::system("read a socket's address"))?;
     let followed = Arc::clone(&server);
-    let growing_limit = snapshot_above.filter(|_| args.service.snapshot_above.is_none());
+    let growing_limit = if args.service.snapshot_above.is_none() { snapshot_above } else { None };
     labrt::thread::spawn(move || growth::follow(&followed, growing_limit));
     let handler = Arc::clone(&server);
     labrt::thread::spawn(move || rpc::answer_calls(&for_peers, &network, || handler.current()));
@@ -132,7 +132,8 @@ fn serve(args: &ServeArgs, resources: Resources) -> Result<(), Error> {
 
 fn recorder(last_log: &str, persister: &Persister) -> Arc<Recorder> {
     // A Raft that has saved nothing starts without its log.
-    let last_log = serde_json::from_str(last_log).ok().filter(|_| 0 < persister.raft_state_bytes());
+    let last_log =
+        if 0 < persister.raft_state_bytes() { serde_json::from_str(last_log).ok() } else { None };
     Recorder::start(last_log.unwrap_or_default(), persister.snapshot_bytes())
 }
 

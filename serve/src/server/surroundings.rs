@@ -77,7 +77,9 @@ impl SaveObserver for Surroundings {
     }
 
     fn saved(&self, raft_state: &[u8], snapshot: &[u8]) {
-        if let Some(recorder) = self.recorder.as_ref().filter(|_| self.saves.has_new_snapshot()) {
+        if let Some(recorder) = &self.recorder
+            && self.saves.has_new_snapshot()
+        {
             recorder.saves_snapshot(snapshot.len());
         }
         self.saves.saved(raft_state, snapshot);

@@ -69,9 +69,13 @@ struct Wire {
 impl Transport for Wire {
     fn call(&self, method: MethodName, args: Vec<u8>, _: Place) -> Option<Vec<u8>> {
         labrt::thread::sleep(Duration::from_millis(1));
-        let to = self.to.get().filter(|_| self.power.lasts())?;
+        let to = self.to.get()?;
+        if !self.power.lasts() {
+            return None;
+        }
         let request = Request { service: method.service, method: method.method, args: &args };
-        to.current().answer(self.from, &request).ok().filter(|_| self.power.lasts())
+        let reply = to.current().answer(self.from, &request).ok()?;
+        self.power.lasts().then_some(reply)
     }
 }
 

@@ -143,7 +143,7 @@ mod tests {
     #[test]
     fn each_published_figure_has_a_step_that_measures_it_again() -> Result<()> {
         for name in Published::read(&shell::new()?)?.steps.keys() {
-            let action = STEPS.iter().find(|it| it.name == name).map(|it| &it.run);
+            let action = STEPS.iter().find(|step| step.name == name).map(|step| &step.run);
             assert!(matches!(action, Some(Action::Measure(_))), "no step measures {name}");
         }
         Ok(())

@@ -44,7 +44,8 @@ impl Verdicts {
         }
         if !self.variants.is_empty() {
             let passing = self.variants.iter().filter(|it| it.failed_seeds() == 0);
-            let exempt: usize = passing.flat_map(|it| it.tests.values()).map(|it| it.caught).sum();
+            let exempt: usize =
+                passing.flat_map(|row| row.tests.values()).map(|tally| tally.caught).sum();
             figures.fact("failed runs of variants in tests from which they are exempt", exempt);
         }
     }
@@ -87,7 +88,12 @@ impl Verdicts {
         let mut table = Table::new(&["correct code", "runs", "failed", "without a verdict"]);
         let mut add = |title: String, tallies: &[Tally]| {
             let sum = |of: fn(&Tally) -> usize| tallies.iter().map(of).sum::<usize>().to_string();
-            table.push([title, sum(|it| it.runs), sum(Tally::failed), sum(|it| it.inconclusive)]);
+            table.push([
+                title,
+                sum(|tally| tally.runs),
+                sum(Tally::failed),
+                sum(|tally| tally.inconclusive),
+            ]);
         };
         let variants = Vec::from_iter(self.variants.iter().map(tally_of));
         if !variants.is_empty() {

@@ -219,7 +219,9 @@ fn grade_groups<'a>(
     changes::announce(&places);
     if let Some(policy) = plan.grading.late() {
         let entries = || groups.iter().flat_map(|it| [&it.first].into_iter().chain(&it.others));
-        let names = Vec::from_iter(entries().filter(|it| it.needs_days_late()).map(|it| &it.name));
+        let names = Vec::from_iter(
+            entries().filter(|entry| entry.needs_days_late()).map(|entry| &entry.name),
+        );
         if !names.is_empty() && entries().all(|entry| entry.student.penalty(policy).is_none()) {
             let names = some_of(&names);
             remark!("roster: no roster says how late {names} handed in, so that costs no points");

@@ -395,7 +395,7 @@ fn open_log(
     };
     let known = known.ok().filter(goes_on);
     // If the log has all runs, no build will report its rewrites again.
-    let remarks = known.iter().flat_map(|it| &it.report).flat_map(|it| &it.remarks);
+    let remarks = known.iter().flat_map(|known| &known.report).flat_map(|report| &report.remarks);
     set_rewrites(report, remarks.filter(|it| Rewrite::is_remark(it)).cloned());
     head.report = Some(report.clone());
 

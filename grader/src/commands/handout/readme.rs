@@ -35,7 +35,8 @@ fn table(grading: &Grading) -> String {
         vec!["| part | subject | crates | points | guide |\n|---|---|---|---|---|".to_owned()];
     for (name, part) in grading.parts() {
         let tests = Vec::from_iter(grading.test_names().filter(|test| part_of(test) == name));
-        let points: u32 = tests.iter().filter_map(|it| grading.test(it)).map(|it| it.points).sum();
+        let points: u32 =
+            tests.iter().filter_map(|name| grading.test(name)).map(|test| test.points).sum();
         let is_run = |krate: &&str| tests.iter().any(|test| grading.can_run(test, krate));
         let crates = student_crates::names().filter(is_run).map(|krate| format!("`{krate}`"));
         let crates = Vec::from_iter(crates).join(", ");

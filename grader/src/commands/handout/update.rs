@@ -107,7 +107,7 @@ pub(super) fn update(source: &Path, new: &Path, folder: &Path) -> Result<(), Gra
     }
     let manifests = student_crates::names().map(|krate| Path::new(krate).join("Cargo.toml"));
     let others: Vec<String> =
-        manifests.filter(|it| differs(&it)).map(|it| it.display().to_string()).collect();
+        manifests.filter(|path| differs(&path)).map(|path| path.display().to_string()).collect();
     if !others.is_empty() {
         remark!(
             "note    the grader uses the lab's own manifests, which differ from {}",

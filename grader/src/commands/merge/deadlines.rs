@@ -164,8 +164,11 @@ impl Term {
     /// A deadline with a column of its own counts in full, because the learning platform adds the columns.
     /// So a part that it repeats gets a heading of its own.
     fn repeated_parts(&self) -> Headings<'_> {
-        let columns: Vec<_> =
-            self.deadlines.iter().map(|it| it.column().map(|it| &it.key)).collect();
+        let columns: Vec<_> = self
+            .deadlines
+            .iter()
+            .map(|deadline| deadline.column().map(|column| &column.key))
+            .collect();
         let mut headings = Headings::new();
         for (number, deadline) in
             self.deadlines.iter().enumerate().filter(|(at, _)| columns[*at].is_some())

@@ -146,7 +146,12 @@ fn is_second_chance(first: &Source, new: &Source) -> bool {
     let uploads = |source: &Source| {
         source
             .graded()
-            .map(|it| (it.report.upload().map(|it| it.file.clone()), it.report.sources.clone()))
+            .map(|graded| {
+                (
+                    graded.report.upload().map(|upload| upload.file.clone()),
+                    graded.report.sources.clone(),
+                )
+            })
             .collect::<BTreeSet<_>>()
     };
     let has_other_column =

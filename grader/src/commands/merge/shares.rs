@@ -91,13 +91,15 @@ impl Shares {
             if name == ROSTER { &roster_path } else { &settings }.clone()
         });
         let mut folders: Vec<&Source> = sources.iter().collect();
-        folders.sort_by_key(|it| {
-            it.roster.as_ref().map(|it| &it.bytes) != roster.as_ref().map(|it| &it.bytes)
+        folders.sort_by_key(|source| {
+            source.roster.as_ref().map(|roster| &roster.bytes)
+                != roster.as_ref().map(|roster| &roster.bytes)
         });
         // The copy in a term only repeats what its deadline had at the last merge.
         let with_scale = sources.iter().filter(|it| it.folder.join(SCALE).exists());
-        let scale =
-            with_scale.min_by_key(|it| it.role == Role::Copy).map(|it| it.folder.join(SCALE));
+        let scale = with_scale
+            .min_by_key(|source| source.role == Role::Copy)
+            .map(|source| source.folder.join(SCALE));
         Ok(Shares {
             scale: scale.unwrap_or_default(),
             lines: chosen.into_iter().map(|(_, line)| line.clone()).collect(),
@@ -140,7 +142,11 @@ impl Shares {
 
     /// The first file with this name in the folders. It may not exist.
     pub(crate) fn file(&self, name: &str) -> PathBuf {
-        self.folders.iter().map(|it| it.join(name)).find(|it| it.exists()).unwrap_or_default()
+        self.folders
+            .iter()
+            .map(|folder| folder.join(name))
+            .find(|path| path.exists())
+            .unwrap_or_default()
     }
 
     /// The name and the content of each hidden file of the merged folder.

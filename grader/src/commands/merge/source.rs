@@ -64,7 +64,10 @@ impl Source {
         decisions: Decisions,
     ) -> Result<Self, GradeError> {
         let lineage = Lineage::of(folder, &reports, &decisions)?;
-        let parts = reports.iter().filter(|it| !it.status.is_absent()).flat_map(|it| &it.parts);
+        let parts = reports
+            .iter()
+            .filter(|report| !report.status.is_absent())
+            .flat_map(|report| &report.parts);
         let tests = parts
             .flat_map(|part| part.tests.iter().map(|it| format!("{}::{}", part.part, it.test)))
             .collect();

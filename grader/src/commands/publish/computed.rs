@@ -118,7 +118,11 @@ impl Draft<'_> {
         let ours = target.grade(&decided)?;
         // If our grade has changed and come back, the platform may have the one in between.
         let has_come_back = self.books.all_offers().any(|offers| {
-            offers.of(key, id).iter().skip_while(|it| **it != ours).any(|it| *it != ours)
+            offers
+                .of(key, id)
+                .iter()
+                .skip_while(|offer| **offer != ours)
+                .any(|offer| *offer != ours)
         });
         let source = computed.source().filter(|source| **source != ours || !has_come_back);
         if let Some(source) = source {

@@ -29,7 +29,12 @@ impl Draft<'_> {
         // Only a new export shows which of the earlier corrections the class still needs.
         let mut class = BTreeSet::new();
         if self.books.is_export_new {
-            class.extend(sheets.iter().flat_map(|it| &it.reports).map(|it| it.submission.clone()));
+            class.extend(
+                sheets
+                    .iter()
+                    .flat_map(|sheet| &sheet.reports)
+                    .map(|report| report.submission.clone()),
+            );
         }
         let gradebook =
             Gradebook { roster, sheets, named: self.outcome.named.as_ref().unwrap_or(&class) };

@@ -18,8 +18,12 @@ impl Names {
     pub(crate) fn add(&mut self, name: &str, student: Option<&Student>, cells: &[Cell]) {
         let is_id = |cell: &&Cell| ID_ENDINGS.iter().any(|it| letters(&cell.column).ends_with(it));
         let ids = cells.iter().filter(is_id).map(|cell| &cell.value);
-        let own = student.into_iter().flat_map(|it| {
-            it.id.iter().chain(&it.name).chain(it.upload.as_ref().map(|it| &it.file))
+        let own = student.into_iter().flat_map(|student| {
+            student
+                .id
+                .iter()
+                .chain(&student.name)
+                .chain(student.upload.as_ref().map(|upload| &upload.file))
         });
         for word in ids.chain(own).map(String::as_str).chain([name]).filter(|it| !it.is_empty()) {
             self.0.entry(key(word)).or_default().insert(name.to_owned());

@@ -145,7 +145,7 @@ impl LearningPlatform for Canvas {
         &self,
         Recipient { upload, student, sender }: &Recipient<'_>,
     ) -> Option<FeedbackFile> {
-        if student.map(|it| &it.sender) != sender.map(|it| &it.sender)
+        if student.map(|student| &student.sender) != sender.map(|member| &member.sender)
             || upload.passed_over.is_some()
         {
             return None;

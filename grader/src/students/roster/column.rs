@@ -32,8 +32,9 @@ impl Roster {
                 !heading[..at].ends_with(is_of_word) && !after.starts_with(is_of_word)
             })
         };
-        let mut found =
-            self.those(|it| [&it.heading, &it.title].map(|it| folded(it)).contains(&words));
+        let mut found = self.those(|column| {
+            [&column.heading, &column.title].map(|name| folded(name)).contains(&words)
+        });
         if found.is_empty() {
             found = self.those(has_words);
         }

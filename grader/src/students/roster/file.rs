@@ -45,7 +45,8 @@ impl Roster {
         };
         let table = Table::read(&bytes).map_err(wrong)?;
         let is_own = table.column(&["file", "filename", "submission"]) == Some(0);
-        let mut choices = Lms::ALL.into_iter().filter(|_| !is_own).chain([Lms::None]);
+        let platforms: &[Lms] = if is_own { &[] } else { &Lms::ALL };
+        let mut choices = platforms.iter().copied().chain([Lms::None]);
         let (lms, layout) = choices
             .find_map(|lms| Some((lms, lms.platform().layout(&table)?)))
             .expect("every table can be the instructor's own");

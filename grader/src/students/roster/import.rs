@@ -32,8 +32,9 @@ impl Roster {
         let headings = columns.iter().map(|column| column.heading.clone()).collect();
         let mut lines = vec![line(&self.table.head, headings, end_heading)];
         if let Some(title) = form.maxima_row {
-            let text =
-                |it: &&GradeColumn| it.points_max.map_or(String::new(), |it| format!("{it:.2}"));
+            let text = |column: &&GradeColumn| {
+                column.points_max.map_or(String::new(), |points| format!("{points:.2}"))
+            };
             let mut maxima = line(&Row::default(), columns.iter().map(text).collect(), end);
             title.clone_into(&mut maxima[0]);
             lines.push(maxima);

@@ -275,7 +275,9 @@ impl Referee {
     /// The violation if messages cannot be read by the field names of Figure 2. Then a test that uses
     /// these fields cannot judge, even if it passed.
     pub fn unreadable(&self) -> Option<Violation> {
-        self.checkers.lock().iter().find_map(|(_, it)| it.look_up(|it| it.coverage.unreadable()))
+        self.checkers.lock().iter().find_map(|(_, checker)| {
+            checker.look_up(|observations| observations.coverage.unreadable())
+        })
     }
 
     /// How late the machine was in the run with this report; `None` under the virtual clock.

@@ -27,9 +27,9 @@ impl<'a> FailedRun<'a> {
         let term = action.and_then(|action| self.term_of(action));
         let is_about_term =
             [Breach::LEADS_OTHER_TERM, Breach::TWO_LEADERS].contains(&violation.breach);
-        let earlier = match term.filter(|_| is_about_term) {
-            Some(term) => self.first_message_of_term(server, term),
-            None => None,
+        let earlier = match term {
+            Some(term) if is_about_term => self.first_message_of_term(server, term),
+            _ => None,
         };
         if let Some(earlier) = earlier.filter(|earlier| Some(*earlier) != trigger) {
             self.tell_trigger(server, earlier);
@@ -43,12 +43,13 @@ impl<'a> FailedRun<'a> {
             self.blame_restart(server, restart.at);
             self.timeline.settle();
         }
-        let suspect = last.write.filter(|_| last.is_lost() || !is_wrong_decision(violation.breach));
+        let is_write_suspect = last.is_lost() || !is_wrong_decision(violation.breach);
+        let suspect = if is_write_suspect { last.write } else { None };
         self.tell_write_and_restart(last);
         // Any request can wake the applier, so it explains less than the write.
         let is_applier = action.is_some_and(|it| matches!(it.kind, ActionKind::Delivers(_)));
-        let trigger =
-            trigger.filter(|_| !(is_applier && suspect.is_some_and(|it| it.is_of_snapshot())));
+        let is_snapshot_suspect = suspect.is_some_and(|it| it.is_of_snapshot());
+        let trigger = if is_applier && is_snapshot_suspect { None } else { trigger };
         if let Some(ServerAction { kind: ActionKind::Tells(_), at, .. }) = action {
             self.tell_call_of_test(server, *at);
         }
@@ -119,7 +120,8 @@ impl<'a> FailedRun<'a> {
         // A save of that handler shows which of its helpers has changed the state.
         let saves =
             self.actions(server).filter(|it| it.kind == ActionKind::Saves(SaveChange::RaftState));
-        let save = saves.filter_map(|it| it.context).rfind(|it| it.trigger == trigger);
+        let save =
+            saves.filter_map(|save| save.context).rfind(|context| context.trigger == trigger);
         if let (Some(save), ActionKind::Delivers(_), false) =
             (save, action.kind, self.saves_at_one_line())
         {
@@ -299,9 +301,10 @@ impl<'a> FailedRun<'a> {
         trigger: Option<Trigger>,
         breach: Breach,
     ) -> LastWrite<'a> {
-        let Some(state) = last_write::State::behind(breach)
-            .filter(|_| !breach.is_missing_save || breach == Breach::SNAPSHOT_LOST)
-        else {
+        if breach.is_missing_save && breach != Breach::SNAPSHOT_LOST {
+            return LastWrite::default();
+        }
+        let Some(state) = last_write::State::behind(breach) else {
             return LastWrite::default();
         };
         let is_applier = action.is_some_and(|it| matches!(it.kind, ActionKind::Delivers(_)));

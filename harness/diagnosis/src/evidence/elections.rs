@@ -40,7 +40,7 @@ impl<'a> FailedRun<'a> {
             return;
         }
         let last_request =
-            |server: &Party| self.calls().rfind(|it| it.from == *server).map(|it| it.sent);
+            |server: &Party| self.calls().rfind(|call| call.from == *server).map(|call| call.sent);
         if let Some(server) = servers.into_iter().max_by_key(last_request) {
             self.explain_silence(server);
         }

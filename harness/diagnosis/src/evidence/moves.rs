@@ -99,8 +99,10 @@ impl<'a> FailedRun<'a> {
         let mut number = own.map_or(u64::MAX, |it| it.number);
         for _ in 0..self.notes.groups.len() {
             number = number.min(self.config_number(group));
-            let partners =
-                moves.iter().filter(|it| it.number == number).filter_map(|it| it.partner_of(group));
+            let partners = moves
+                .iter()
+                .filter(|shard_move| shard_move.number == number)
+                .filter_map(|shard_move| shard_move.partner_of(group));
             match partners.min_by_key(|partner| self.config_number(*partner)) {
                 Some(partner) if self.config_number(partner) < number => group = partner,
                 _ => break,

@@ -329,7 +329,9 @@ impl<'a> FailedRun<'a> {
             seconds(wait.since)
         );
         let group = last.to.group().filter(|group| self.shows_log(*group));
-        if let Some(group) = group.filter(|_| wait.operation != Wait::Lock) {
+        if let Some(group) = group
+            && wait.operation != Wait::Lock
+        {
             let term = self.term_before(last.to, last.arrived.unwrap_or_default());
             let later = self.term_before(last.to, self.at);
             let text = match self.entry_during(last) {

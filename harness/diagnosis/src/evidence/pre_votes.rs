@@ -256,7 +256,7 @@ impl<'a> FailedRun<'a> {
         wanted: impl Fn(&Call) -> bool,
     ) -> usize {
         let calls = self.calls().filter(|it| it.from == server && Some(since) <= it.delivered);
-        calls.filter(|it| wanted(it)).map(|it| it.to).collect::<BTreeSet<_>>().len()
+        calls.filter(|call| wanted(call)).map(|call| call.to).collect::<BTreeSet<_>>().len()
     }
 
     /// The time since `server` had a leader, if no sensible timeout can have run out by `at`.

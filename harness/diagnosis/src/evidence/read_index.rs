@@ -92,7 +92,9 @@ impl FailedRun<'_> {
         for server in self.servers(group) {
             let reads =
                 self.waiting_threads(server).into_iter().filter(|it| it.name == "confirm_read");
-            if let Some(wait) = reads.filter_map(|it| it.waits.as_ref()).min_by_key(|it| it.since) {
+            if let Some(wait) =
+                reads.filter_map(|thread| thread.waits.as_ref()).min_by_key(|wait| wait.since)
+            {
                 let text = format!(
                     "a read of {} has waited since {}",
                     self.name(server),

@@ -122,9 +122,10 @@ impl FailedRun<'_> {
 
     /// Tells of a write that a group has logged before it knew that it owns the key.
     fn tell_early_write(&mut self, write: &Operation, copy: Logged<'_>) {
-        let Some((key, _)) = written(write).filter(|_| !self.trace.configs.is_empty()) else {
+        if self.trace.configs.is_empty() {
             return;
-        };
+        }
+        let Some((key, _)) = written(write) else { return };
         let gives_key = |query: &Query| {
             let mut configs = self.trace.configs.iter().map(|(_, config)| config);
             let config = configs.find(|config| config.number == query.got);
@@ -152,9 +153,10 @@ impl FailedRun<'_> {
         let mut moves = self.moves();
         moves.retain(|it| it.shard == shard_of(key) && it.at < until);
         let arrival = moves.iter().rfind(|it| it.to == copy.group && it.number <= known);
-        let leaves = moves
-            .iter()
-            .find(|it| it.from == copy.group && arrival.map(|it| it.number) < Some(it.number));
+        let leaves = moves.iter().find(|departure| {
+            departure.from == copy.group
+                && arrival.map(|arrival| arrival.number) < Some(departure.number)
+        });
         let Some(step) = leaves.or(arrival) else { return };
         let name = self.name(copy.entry.by);
         let number = step.number;

@@ -355,7 +355,10 @@ impl<'a> FailedRun<'a> {
     fn explain_unannounced(&mut self, journey: Journey, follower: Party) {
         let requests = self.requests(journey, follower);
         let tells = |call: &&Call| journey.index <= call.rpc.confirmed() && call.is_accepted();
-        let Some(last) = requests.last().filter(|_| !requests.iter().any(tells)) else { return };
+        if requests.iter().any(tells) {
+            return;
+        }
+        let Some(last) = requests.last() else { return };
         let text = format!(
             "{} has accepted no request that commits index {}",
             self.name(follower),

@@ -31,9 +31,10 @@ impl FailedRun<'_> {
                 && thread(first) == thread(second)
                 && second.at < first.at + AT_ONCE
         };
-        let Some((_, second)) = pairs.first().filter(|_| pairs.iter().all(is_split)) else {
+        if !pairs.iter().all(is_split) {
             return;
-        };
+        }
+        let Some((_, second)) = pairs.first() else { return };
         self.tell_action(last);
         let text = format!(
             "this code saves a snapshot and its state one after the other, and {} crashed in between",

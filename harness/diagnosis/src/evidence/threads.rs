@@ -67,7 +67,8 @@ impl<'a> FailedRun<'a> {
     /// Tells of a thread that keeps others from a lock because it has ended, or is in a busy loop.
     pub(super) fn tell_lost_lock(&mut self) {
         let threads = &self.failure.threads;
-        let needed = || threads.iter().flat_map(|it| &it.waits).flat_map(|it| &it.needs_threads);
+        let needed =
+            || threads.iter().flat_map(|thread| &thread.waits).flat_map(|wait| &wait.needs_threads);
         let lost = threads.iter().find_map(|thread| {
             let wait = thread.waits.as_ref()?;
             let is_lost = matches!(wait.operation, Operation::Ended | Operation::Spin)

@@ -25,7 +25,10 @@ impl<'a> FailedRun<'a> {
         if server.group().is_some_and(|group| !self.has_fixed_voters(group)) {
             self.explain_won_election(server, term);
         }
-        let Some(group) = server.group().filter(|_| self.has_stood(server, term)) else { return };
+        let Some(group) = server.group() else { return };
+        if !self.has_stood(server, term) {
+            return;
+        }
         let votes = self.votes_for(server, term);
         let all = self.servers(group);
         if self.has_fixed_voters(group) && !self.quorum(group).is_reached_by(votes.len() + 1) {

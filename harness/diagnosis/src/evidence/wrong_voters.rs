@@ -100,7 +100,10 @@ impl<'a> FailedRun<'a> {
     fn tell_last_reset(&mut self, server: Party) {
         let replaces_own_entry = |call: &Call| {
             let Rpc::Append { term, prev, last, .. } = call.rpc else { return false };
-            let Some(group) = server.group().filter(|_| prev < last) else { return false };
+            let Some(group) = server.group() else { return false };
+            if last <= prev {
+                return false;
+            }
             let mut sent = self.trace.entries.range((group, prev + 1, 0)..=(group, last, term));
             sent.any(|(_, entry)| entry.by == server && entry.latest_term < term)
         };

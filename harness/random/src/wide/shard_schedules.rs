@@ -103,11 +103,11 @@ pub(super) fn keep(shards: &Shards) {
 /// Sometimes the obstacle goes, so that the move and the fault of the step meet. Without an obstacle,
 /// most steps have a move of their own.
 pub(super) fn begin_schedule_step(shards: &mut Shards, random: &mut Random) {
-    let is_taken = shards.cluster.begin_step().is_none();
-    let Some(ScheduledMove { key, id, partner, obstacle }) = shards.schedule.filter(|_| is_taken)
-    else {
+    let is_left_out = shards.cluster.begin_step().is_some();
+    if is_left_out {
         return;
-    };
+    }
+    let Some(ScheduledMove { key, id, partner, obstacle }) = shards.schedule else { return };
     if !random.random_bool(if obstacle.is_some() { 0.15 } else { 0.7 }) {
         return;
     }

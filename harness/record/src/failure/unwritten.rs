@@ -25,9 +25,11 @@ impl Failure {
 
     /// The line that names the code to write, if that is all that this failure shows.
     pub fn next_step(&self) -> Option<String> {
-        let mut facts = self.facts.iter().filter(|_| self.is_unwritten());
-        let place = facts.clone().find_map(|fact| fact.source.as_deref())?;
-        let message = &facts.find(|fact| Self::is_placeholder(&fact.words))?.words;
+        if !self.is_unwritten() {
+            return None;
+        }
+        let place = self.facts.iter().find_map(|fact| fact.source.as_deref())?;
+        let message = &self.facts.iter().find(|fact| Self::is_placeholder(&fact.words))?.words;
         let excerpt = self.code.iter().find(|it| it.place == place);
         let function = excerpt.and_then(|it| it.function.as_ref());
         let what = function.map_or("the code".to_owned(), |name| format!("`{name}`"));

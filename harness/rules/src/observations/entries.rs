@@ -159,8 +159,12 @@ impl Entries {
     /// The last entry after `index` that `server` has sent or received without a gap.
     pub(crate) fn tail(&self, index: u64, server: usize) -> Option<EntryId> {
         let held = |index: u64| {
-            let term =
-                self.at(index).iter().filter(|it| it.is_held_by(server)).map(|it| it.term).max();
+            let term = self
+                .at(index)
+                .iter()
+                .filter(|entry| entry.is_held_by(server))
+                .map(|entry| entry.term)
+                .max();
             Some(EntryId { index, term: term? })
         };
         (index + 1..).map_while(held).last()

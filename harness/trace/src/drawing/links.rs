@@ -65,7 +65,7 @@ impl Links {
             || (0..self.servers).filter(|it| *it != server && up(*it) && !self.is_alone(*it));
         let list = |chosen: &dyn Fn(usize) -> bool| {
             let chosen: Vec<_> =
-                others().filter(|it| chosen(*it)).map(|it| it.to_string()).collect();
+                others().filter(|peer| chosen(*peer)).map(|peer| peer.to_string()).collect();
             chosen.join(", ")
         };
         let hears = |other| self.passes(other, server);

@@ -22,7 +22,8 @@ pub(super) fn threads(failure: &Failure) -> Vec<Thread> {
     let mut shown: Vec<(&ThreadReport, usize)> =
         reports.iter().filter(is_stuck).map(|it| (it, 0)).collect();
     let needed = reports.iter().filter(|it| shown.iter().any(|(stuck, _)| needs(stuck, it)));
-    let needed: Vec<_> = needed.filter(|it| !is_stuck(it)).map(|it| (it, 0)).collect();
+    let needed: Vec<_> =
+        needed.filter(|thread| !is_stuck(thread)).map(|thread| (thread, 0)).collect();
     shown.extend(needed);
 
     // Threads that only wait for the same thread are shown as one.

@@ -230,9 +230,10 @@ impl Threads {
     fn wakes(&mut self, by: Position, woken: Position, operation: Operation, at: Duration) {
         // A receiver that makes room gets the message of the thread that it wakes.
         let (from, to) = if operation == Operation::Send { (woken, by) } else { (by, woken) };
-        let Some(context) = self.context(from).filter(|_| from.machine == to.machine) else {
+        if from.machine != to.machine {
             return;
-        };
+        }
+        let Some(context) = self.context(from) else { return };
         let is_channel = matches!(operation, Operation::Send | Operation::Receive);
         let lock = self.all[&from.thread].own_lock.unwrap_or(from.place);
         if let Some(receiver) = self.all.get_mut(&to.thread) {
@@ -240,7 +241,7 @@ impl Threads {
             receiver.trigger = context.trigger;
             receiver.sender = is_channel.then_some(context);
         }
-        if let Some(sender) = self.all.get_mut(&from.thread).filter(|_| is_channel) {
+        if is_channel && let Some(sender) = self.all.get_mut(&from.thread) {
             sender.last_lock = None;
         }
     }

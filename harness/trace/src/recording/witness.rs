@@ -286,8 +286,9 @@ impl Trace {
             });
             known.latest_term = known.latest_term.max(args.term);
         }
-        let runs =
-            args.entries.chunk_by(|one, next| one.map(|it| it.term) == next.map(|it| it.term));
+        let runs = args
+            .entries
+            .chunk_by(|one, next| one.map(|entry| entry.term) == next.map(|entry| entry.term));
         runs.map(|run| (run[0].map_or(0, |entry| entry.term), run.len())).collect()
     }
 

@@ -218,7 +218,10 @@ impl StateHistory {
         raft_state: &[u8],
         snapshot_bytes: usize,
     ) {
-        let Some(machine) = by.machine.filter(|_| self.shown.is_empty()) else { return };
+        if !self.shown.is_empty() {
+            return;
+        }
+        let Some(machine) = by.machine else { return };
         if !self.saved.contains_key(&machine) {
             self.saved.insert(machine, self.states.len());
             self.add_state(machine, None);

@@ -32,7 +32,9 @@ impl State {
             let needed = self.needed_tasks(wait.needs).into_iter();
             let needed: Vec<_> = needed.filter_map(|it| self.tasks.get(it as usize)).collect();
             let names: Vec<_> = needed.iter().map(|it| format!("'{}'", it.name())).collect();
-            let holds = |lock| needed.iter().flat_map(|it| &it.held).any(|it| it.address == lock);
+            let holds = |lock| {
+                needed.iter().flat_map(|thread| &thread.held).any(|held| held.address == lock)
+            };
             let they = match wait.needs {
                 Needs::Task(_) => "which is",
                 Needs::Receiver(_) => "whose only receiver so far is",

@@ -129,11 +129,11 @@ impl Attempts<'_> {
             return Vec::new();
         }
         let mut members: Vec<&&mut Entry> = team.iter().collect();
-        members.sort_by_key(|it| {
+        members.sort_by_key(|member| {
             (
-                !self.named.is_some_and(|path| it.has_sent(path)),
-                it.sent().is_none(),
-                it.sent().map(|it| it.order),
+                !self.named.is_some_and(|path| member.has_sent(path)),
+                member.sent().is_none(),
+                member.sent().map(|upload| upload.order),
             )
         });
         let mut rivals = Vec::new();
@@ -148,8 +148,10 @@ impl Attempts<'_> {
             }
         }
         if rivals.is_empty() {
-            let mut earlier =
-                team.iter().filter_map(|it| self.graded.get(&it.name)).map(|it| Work::kept(it));
+            let mut earlier = team
+                .iter()
+                .filter_map(|member| self.graded.get(&member.name))
+                .map(|report| Work::kept(report));
             rivals.extend(earlier.find(|work| work.code(self.results).is_some()));
         }
         rivals
@@ -219,7 +221,10 @@ impl Attempts<'_> {
         let (file, Work::Sent(sent)) = (&entry.member.as_ref()?.file, &entry.work) else {
             return None;
         };
-        let graded = self.graded_upload(entry).filter(|it| it.order.is_some()).map(|it| &it.file);
+        let graded = self
+            .graded_upload(entry)
+            .filter(|upload| upload.order.is_some())
+            .map(|upload| &upload.file);
         let mut names = sent.items.iter().map(|item| &item.name).chain(graded);
         (sent.upload.order.is_some() && names.any(|name| folded(name) == folded(file)))
             .then(|| file.clone())
@@ -252,8 +257,8 @@ fn share_lateness(team: &mut Team<'_>) {
         |entry: &Entry| !matches!(entry.lateness(), Lateness::NotStated | Lateness::NoUpload);
     for at in 0..team.len() {
         let entry = &team[at];
-        let is_sender =
-            entry.member.as_ref().map(|it| &it.sender) == entry.work.upload().map(|it| &it.sender);
+        let is_sender = entry.member.as_ref().map(|member| &member.sender)
+            == entry.work.upload().map(|upload| &upload.sender);
         let partners = team.iter().filter(|it| is_stated(it) && it.group() == entry.group());
         let stated: BTreeSet<_> =
             partners.map(|it| (it.student.days_late, it.student.seconds_late)).collect();

@@ -63,7 +63,8 @@ pub(super) fn check(
 }
 
 fn is_sender(entry: &Entry) -> bool {
-    entry.member.as_ref().map(|it| &it.sender) == entry.work.upload().map(|it| &it.sender)
+    entry.member.as_ref().map(|member| &member.sender)
+        == entry.work.upload().map(|upload| &upload.sender)
 }
 
 /// For each upload that the export dates, the student who has sent it.
@@ -79,8 +80,8 @@ fn copy_lateness(entry: &mut Entry, known: &Student) {
     if entry.has_typed_days() {
         return;
     }
-    let is_same =
-        known.upload.as_ref().map(|it| &it.file) == entry.work.upload().map(|it| &it.file);
+    let is_same = known.upload.as_ref().map(|upload| &upload.file)
+        == entry.work.upload().map(|upload| &upload.file);
     entry.student.days_late = if is_same { known.days_late } else { None };
     entry.student.seconds_late = if is_same { known.seconds_late } else { None };
 }

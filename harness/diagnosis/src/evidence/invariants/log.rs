@@ -36,7 +36,9 @@ impl<'a> Requests<'a> {
     fn confirmed(&self, follower: Party, term: u64, at: Duration) -> u64 {
         let mut held = 0;
         let mut committed = 0;
-        for call in self.to(follower, term).filter(|it| it.arrived.is_some_and(|it| it <= at)) {
+        for call in
+            self.to(follower, term).filter(|call| call.arrived.is_some_and(|arrived| arrived <= at))
+        {
             if let Rpc::Append { commit, .. } = call.rpc {
                 committed = committed.max(commit);
             }

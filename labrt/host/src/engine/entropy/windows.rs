@@ -25,7 +25,10 @@ const IMPORT_ADDRESS_DIRECTORY: usize = 12;
 pub(super) fn install() {
     static ONCE: Once = Once::new();
     ONCE.call_once(|| {
-        let Some(own) = systems_own().filter(|_| cfg!(target_pointer_width = "64")) else { return };
+        if !cfg!(target_pointer_width = "64") {
+            return;
+        }
+        let Some(own) = systems_own() else { return };
         SYSTEMS_OWN.get_or_init(|| own);
         let entries = import_addresses().iter();
         entries.filter(|entry| entry.load(Ordering::Relaxed) == own as usize).for_each(redirect);
