@@ -1,17 +1,14 @@
-//! A group of servers that run one Raft together: starts, crashes and calls them.
+//! A group of servers that run one Raft together: names them, calls them, and reports their violations.
 
 use std::ops::{Deref, Range};
 use std::sync::Arc;
 
 use lab_messages::{GroupIndex, Members, TERM_LIMIT};
-use lab_record::evidence::Standing;
 use lab_rules::{
     Act, Breach, Check, Checkers, Occasion, Quorum, ServerIncarnation, SnapshotSource, Violation,
     seconds,
 };
 use labapi::{Persister, State};
-use labrpc::ClientEnd;
-use labrpc_host::Server;
 use labrt::time::Duration;
 use labrt_host::watch::ThreadReport;
 use labrt_host::{Machine, Stalls, now};
@@ -19,7 +16,7 @@ use parking_lot::Mutex;
 
 use super::events::ServerEvent;
 use super::referee::ServerStatus;
-use super::server::{Incarnation, ServerParts, is_of_harness, keep};
+use super::server::{Incarnation, is_of_harness};
 use super::world::World;
 
 /// A call that has waited this long will never return.
@@ -86,7 +83,7 @@ pub(crate) struct Slot<S: ?Sized> {
     /// The number of the current or last incarnation, from 1.
     pub(crate) incarnations: u32,
     /// The saved state of the last incarnation, while the server is down.
-    saved: Persister,
+    pub(super) saved: Persister,
     /// The peers and the stalls that the next incarnation has already while it is being made.
     pub(super) at_start: Option<(Vec<usize>, Stalls)>,
 }
@@ -226,12 +223,6 @@ impl<K: GroupKind> Group<K> {
         self.fail_with(Violation::new(breach, expected, seen).within(limit))
     }
 
-    /// Starts `server` with the state that it last saved, without connecting it to its peers. If it
-    /// still runs, it crashes first.
-    pub fn start_server(&self, server: usize) {
-        K::start(self, server);
-    }
-
     /// Calls `state` of `server`; `None` if the server is down.
     pub fn state(&self, server: usize) -> Option<State> {
         let incarnation = self.incarnation(server)?;
@@ -289,82 +280,10 @@ impl<K: GroupKind> Group<K> {
         &self.shared.checkers
     }
 
-    /// Crashes `server`: disconnects it and ends its threads at once, but keeps its saved state.
-    /// Does nothing if the server is down.
-    pub fn crash(&self, server: usize) {
-        self.link(&[server], &self.everyone(), false);
-        let incarnation = self.shared.slots.lock()[server].incarnation.take();
-        let Some(incarnation) = incarnation else { return };
-        incarnation.machine.crash();
-        // Threads of this incarnation may still run, but they can no longer change the saved state.
-        self.shared.slots.lock()[server].saved = incarnation.persister.hand_over();
-        self.update(server, |status| status.standing = Standing::Crashed);
-    }
-
-    /// Starts `server` with the state that it last saved, without connecting it. If it still runs,
-    /// it crashes first. `prepare` gets the new incarnation and the saved state. It returns the function
-    /// that makes the server on its machine.
-    pub(crate) fn begin_incarnation<M>(
-        &self,
-        server: usize,
-        prepare: impl FnOnce(ServerIncarnation, &Persister) -> M,
-    ) where
-        M: FnOnce(Vec<ClientEnd>, Arc<Persister>) -> ServerParts<K::Server> + Send + 'static,
-    {
-        self.crash(server);
-        let (saved, incarnation) = {
-            let slot = &mut self.shared.slots.lock()[server];
-            slot.incarnations += 1;
-            (slot.saved.hand_over(), slot.incarnations)
-        };
-        if 1 < incarnation && !self.allows_restarts() {
-            self.not_reached("servers that save their state, because the test restarts one");
-        }
-        self.update(server, |status| {
-            *status = ServerStatus { standing: Standing::CutOff, ..ServerStatus::default() };
-        });
-        let make = prepare(ServerIncarnation { server, incarnation }, &saved);
-
-        let network = self.network();
-        let machine = Machine::new(self.name(server));
-        let end = |to| {
-            network.make_end_on(&machine, &self.end_name(server, to, incarnation), self.name(to))
-        };
-        let peers = self.all().map(end).collect();
-        let at_start = self.shared.slots.lock()[server].at_start.take();
-        if let Some((side, stalls)) = at_start {
-            machine.stall(Some(stalls));
-            for peer in side {
-                network.enable(&self.end_name(server, peer, incarnation), true);
-            }
-        }
-        let on_change = self.observe_incarnation(server, &machine);
-        let persister =
-            Arc::new(self.checkers().begin_incarnation(server, &machine, saved, on_change));
-        let given = persister.clone();
-        let made = machine.call("make", move || keep(make(peers, given)));
-        let (made, services) = made.expect("a machine that was just made has not crashed");
-        // From now on, others can reach the server.
-        network.add_server(self.name(server), Server::new(&machine, services));
-        let referee = self.referee.clone();
-        let incarnation =
-            Incarnation { machine, server: made, persister, referee, unanswered: Mutex::default() };
-        self.shared.slots.lock()[server].incarnation = Some(Arc::new(incarnation));
-    }
-
-    pub(crate) fn incarnation(&self, server: usize) -> Option<Arc<Incarnation<K::Server>>> {
-        self.shared.slots.lock()[server].incarnation.clone()
-    }
-
     /// An incarnation of a server has told its state; `term_min` is the lowest term that it could tell.
     pub(crate) fn state_returned(&self, (who, term_min): (ServerIncarnation, u64), state: State) {
         self.emit(who.server, || ServerEvent::Tells(state));
         self.checkers().judge(who.server, |known| known.state_returned(who, state, term_min));
-    }
-
-    /// Whether `server` has started, and the scenario has not crashed it since.
-    pub fn is_up(&self, server: usize) -> bool {
-        self.incarnation(server).is_some()
     }
 
     /// No call may wait for its server forever.
@@ -391,53 +310,6 @@ impl<K: GroupKind> Group<K> {
         })
     }
 
-    /// The largest size of the saved data, in bytes, and its server. Includes servers that are
-    /// down.
-    pub fn saved_bytes_max(&self, of: impl Fn(&Persister) -> usize) -> (usize, usize) {
-        self.largest_saved(of)
-    }
-
-    pub(super) fn largest_saved<T: Ord + Default>(
-        &self,
-        of: impl Fn(&Persister) -> T,
-    ) -> (T, usize) {
-        let slots = self.shared.slots.lock();
-        let sizes = slots.iter().map(|slot| match &slot.incarnation {
-            Some(incarnation) => of(&incarnation.persister),
-            None => of(&slot.saved),
-        });
-        sizes.enumerate().map(|(server, size)| (size, server)).max().unwrap_or_default()
-    }
-
-    /// The size of the saved Raft state of `server`, in bytes; 0 if it is down.
-    pub fn raft_state_bytes(&self, server: usize) -> usize {
-        self.incarnation(server).map_or(0, |it| it.persister.raft_state_bytes())
-    }
-
-    /// Whether `server` has started more than once.
-    pub fn has_restarted(&self, server: usize) -> bool {
-        1 < self.shared.slots.lock()[server].incarnations
-    }
-
-    /// Whether the machine of `server` is up.
-    pub fn is_running(&self, server: usize) -> bool {
-        self.incarnation(server).is_some_and(|incarnation| !incarnation.machine.is_crashed())
-    }
-
-    /// Crashes `server` after this many steps. Does nothing under the real clock.
-    pub fn crash_in_steps(&self, server: usize, steps: u64) {
-        if let Some(incarnation) = self.incarnation(server) {
-            incarnation.machine.crash_at_step(incarnation.machine.steps() + steps);
-        }
-    }
-
-    /// Crashes `server` when it next saves a new snapshot.
-    pub fn crash_at_new_snapshot(&self, server: usize) {
-        if let Some(incarnation) = self.incarnation(server) {
-            self.checkers().crash_at_new_snapshot(server, &incarnation.machine);
-        }
-    }
-
     /// The threads that the submission runs on `server`.
     pub fn threads_of(&self, server: usize) -> Vec<ThreadReport> {
         let mut threads =
@@ -449,25 +321,5 @@ impl<K: GroupKind> Group<K> {
     /// The machine of `server`; `None` if the server is down.
     pub fn machine(&self, server: usize) -> Option<Machine> {
         self.incarnation(server).map(|incarnation| incarnation.machine.clone())
-    }
-
-    /// Stalls the threads of `server` from now on, until its incarnation ends; `None` lets them run freely
-    /// again. Does nothing under the real clock. If a call seems to hang, the lab ends all stalls for good.
-    pub fn stall(&self, server: usize, stalls: Option<Stalls>) {
-        if stalls.is_some() {
-            if self.referee.note(|notes| notes.has_ended_stalls) {
-                return;
-            }
-            self.referee.note(|notes| notes.has_stalls = true);
-        }
-        if let Some(incarnation) = self.incarnation(server) {
-            self.emit(server, || ServerEvent::Stalls(stalls.is_some()));
-            incarnation.machine.stall(stalls);
-        }
-    }
-
-    /// Calls [`stall`](Self::stall) for every server.
-    pub fn stall_all(&self, stalls: Option<Stalls>) {
-        self.all().for_each(|server| self.stall(server, stalls));
     }
 }

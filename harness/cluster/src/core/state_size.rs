@@ -50,6 +50,31 @@ impl fmt::Display for StateSize {
     }
 }
 
+impl<K: GroupKind> Group<K> {
+    /// The largest size of the saved data, in bytes, and its server. Includes servers that are
+    /// down.
+    pub fn saved_bytes_max(&self, of: impl Fn(&Persister) -> usize) -> (usize, usize) {
+        self.largest_saved(of)
+    }
+
+    pub(super) fn largest_saved<T: Ord + Default>(
+        &self,
+        of: impl Fn(&Persister) -> T,
+    ) -> (T, usize) {
+        let slots = self.shared.slots.lock();
+        let sizes = slots.iter().map(|slot| match &slot.incarnation {
+            Some(incarnation) => of(&incarnation.persister),
+            None => of(&slot.saved),
+        });
+        sizes.enumerate().map(|(server, size)| (size, server)).max().unwrap_or_default()
+    }
+
+    /// The size of the saved Raft state of `server`, in bytes; 0 if it is down.
+    pub fn raft_state_bytes(&self, server: usize) -> usize {
+        self.incarnation(server).map_or(0, |it| it.persister.raft_state_bytes())
+    }
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
