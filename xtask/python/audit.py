@@ -154,11 +154,11 @@ def main() -> int:
     named = [options.folder / f"{name}.json" for name in options.mutants]
     result = audit(named or sorted(options.folder.glob("*.json")))
     publish(
-        f"false facts in the {result.audited_count:,} of {result.failure_count:,} failures that the audit can read",
-        f"{len(result.false_facts)} of {result.fact_count:,}; it could not judge {result.unknown_count} more",
+        f"false facts in reports (the audit read {result.audited_count:,} of {result.failure_count:,} reports)",
+        f"{len(result.false_facts)} of {result.fact_count:,}, with {result.unknown_count} undecided",
     )
     publish("sentences about a server that the audit can read", f"{result.read_sentence_count:,} of {result.sentence_count:,}")
-    publish("reasons whose facts the audit cannot read", f"{len(result.unread_reasons)} of {result.reason_count}")
+    publish("reasons for guesses that the audit cannot check", f"{len(result.unread_reasons)} of {result.reason_count}")
     errors = result.errors(has_floor=not options.allow_no_facts)
     for error in errors:
         print(error, file=sys.stderr)

@@ -127,7 +127,7 @@ def measure(name: str, seed: int) -> None:
         by_rule = {case.name for case, failure in cases if named_rules(failure) & set(case.bugs[0].rules)}
         by_line = {case.name for case, failure in cases if shown_lines(failure) & changed_functions(case)}
         missed = [case.name for case, _ in cases if case.name not in by_rule | by_line]
-        publish(f"{kind} bugs to which the first cause leads", f"{len(cases) - len(missed)} of {len(cases)}")
-        publish(f"{kind} bugs for which it cites the changed function", f"{len(by_line)} of {len(cases)}")
+        publish(f"{kind} bugs whose report leads to the bug", f"{len(cases) - len(missed)} of {len(cases)}")
+        publish(f"{kind} bugs whose report cites the faulty function", f"{len(by_line)} of {len(cases)}")
         print(f"    it names the rule of {len(by_rule)}")
         print(f"    not {' '.join(missed)}")

@@ -109,8 +109,8 @@ def draw(seed: int) -> tuple[list[Case], list[Case], list[Case]]:
 
 def measure(seed: int) -> None:
     singles, pairs, triples = draw(seed)
-    print_share("pairs in which both bugs are a cause", pairs, [shows_all(case) for case in pairs])
+    print_share("solutions with two bugs whose report lists both", pairs, [shows_all(case) for case in pairs])
     print(f"    in {sum(map(hides_one, pairs))} pairs, no failure at all shows one of the two")
-    print_share("triples in which each bug is a cause", triples, [shows_all(case) for case in triples])
+    print_share("solutions with three bugs whose report lists all", triples, [shows_all(case) for case in triples])
     count = mean(len(report_of(case)["causes"]) for case in singles)
-    publish(f"causes for a single bug, on average for {len(singles)} mutants", f"{count:.2f}")
+    publish(f"causes that a report lists for one bug (mean of {len(singles)} mutants)", f"{count:.2f}")

@@ -50,7 +50,7 @@ def main() -> int:
                 print(f"{name}: {'; '.join(found)}\n    {run['replay']}")
     publish(
         f"{len(names)} correct solutions, with `{' '.join(sys.argv[1:])}`",
-        f"{blamed_count:,} of {run_count:,} runs without a pass or with a warning",
+        f"{run_count - blamed_count:,} of {run_count:,} runs passed without a warning",
     )
     return int(code != 0 or blamed_count != 0)
 

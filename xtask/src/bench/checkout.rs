@@ -54,7 +54,7 @@ enum CheckerLine {
 pub(super) fn checker(bench: &mut Bench<'_>) -> Result<()> {
     let output =
         cmd!(bench.sh, "cargo bench -p lab-selftest --bench linearizability -- --json").read()?;
-    let mut table = Table::new(&["history", "median", "worst", "steps, worst"]);
+    let mut table = Table::new(&["history", "median", "worst", "search steps"]);
     let mut gave_up_count = 0;
     let mut memory = None;
     for line in output.lines() {
@@ -69,7 +69,7 @@ pub(super) fn checker(bench: &mut Bench<'_>) -> Result<()> {
     }
     let memory = memory.context("the benchmark has not run to its end")?;
     bench.figures.table("checker", table);
-    bench.figures.fact("histories for which a search gives up", gave_up_count);
+    bench.figures.fact("histories on which the checker gave up", gave_up_count);
     bench.figures.fact("peak memory of the benchmark", memory);
     Ok(())
 }

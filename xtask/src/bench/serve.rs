@@ -88,10 +88,10 @@ impl Samples {
         let mut table = Table::new(&[
             "service",
             "connections",
-            "writes a second",
+            "writes per second",
             "median",
             "99th percentile",
-            "CPU for a write",
+            "CPU per write",
             "errors",
         ]);
         for ((connections, title), samples) in

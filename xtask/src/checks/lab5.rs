@@ -40,7 +40,7 @@ pub(crate) fn mutants(sh: &Shell, figures: &mut Figures) -> Result<()> {
         let arguments = format!("{} --tests {tests}", with_letters(sh, letters)?.join(" "));
         let rows = catch_reliably(sh, &format!("mutants of {parts}"), &arguments, figures)?;
         figures.fact(
-            format!("mutants of {parts} whose failures mostly name their own rule first or second"),
+            format!("mutants of {parts} whose reports usually name the right rule first or second"),
             share(&rows, |row| row.catches < 2 * row.own),
         );
     }
@@ -50,7 +50,7 @@ pub(crate) fn mutants(sh: &Shell, figures: &mut Figures) -> Result<()> {
         ("5A and 5B", "Q2a Q3a Q4a T1a T1b T1c F1a F2a --tests 5R"),
         ("5C", "J1a J2a J3a J3b J3c J3d J4a J4b J4c J5a J6a J7a --tests 5R::changes"),
     ] {
-        let what = format!("mutants of {parts} that rebuild real bugs, with part 5R alone");
+        let what = format!("mutants of {parts} that reproduce real bugs, with part 5R alone");
         catch_reliably(sh, &what, real_bugs, figures)?;
     }
     Ok(())

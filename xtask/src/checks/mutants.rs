@@ -37,7 +37,7 @@ pub(crate) fn catch_reliably(
     let arguments = arguments.split(' ');
     let grade = cmd!(sh, "./grade.sh mutants --gradings 10 --seeds 10 {arguments...}");
     let rows = matrix::measure(sh, grade, &[0])?;
-    figures.fact(format!("{what}: caught in each of 10 gradings"), format!("all {}", rows.len()));
+    figures.fact(what, format!("all {} caught in each of 10 gradings", rows.len()));
     Ok(rows)
 }
 
@@ -53,7 +53,7 @@ pub(crate) fn lab4(sh: &Shell, figures: &mut Figures) -> Result<()> {
 
 pub(crate) fn rare(sh: &Shell, figures: &mut Figures) -> Result<()> {
     catch_reliably(sh, "mutants that need a rare interleaving", "K1d M3d M9f", figures)?;
-    let what = "mutants that need extreme parameters, or that cost memory or calls";
+    let what = "mutants that need extreme parameters, or that waste memory or RPCs";
     let names = "K3j K7f K7g K10b K11a M5d M8e M9e M10e M11b N9c S3d";
     catch_reliably(sh, what, names, figures).map(drop)
 }

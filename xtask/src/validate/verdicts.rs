@@ -46,7 +46,8 @@ impl Verdicts {
             let passing = self.variants.iter().filter(|it| it.failed_seeds() == 0);
             let exempt: usize =
                 passing.flat_map(|row| row.tests.values()).map(|tally| tally.caught).sum();
-            figures.fact("failed runs of variants in tests from which they are exempt", exempt);
+            figures
+                .fact("expected failures of variants, in tests from which they are exempt", exempt);
         }
     }
 
@@ -55,9 +56,9 @@ impl Verdicts {
             "rules",
             "mutants",
             "caught",
-            "by their own panic",
-            "own rule named",
-            "wrong rule accused",
+            "caught only by a panic",
+            "right rule named",
+            "wrong rule blamed",
         ]);
         let mut add = |title: String, rows: Vec<&Row>| {
             let count =
@@ -97,7 +98,7 @@ impl Verdicts {
         };
         let variants = Vec::from_iter(self.variants.iter().map(tally_of));
         if !variants.is_empty() {
-            add(format!("variants: {}", variants.len()), &variants);
+            add(format!("{} variants", variants.len()), &variants);
         }
         for tally in &self.other_rafts {
             add(format!("`{}`", tally.name), std::slice::from_ref(tally));
