@@ -2,6 +2,8 @@
 //!
 //! The book has the repository's layout, so a link or a path from a hint works in both.
 
+use std::ffi::OsStr;
+
 use anyhow::{Result, ensure};
 use lab_mutants::{Catalogue, GUIDE_FILE, guide};
 use xshell::{Cmd, Shell, cmd};
@@ -16,6 +18,8 @@ const SUMMARY: &str = "docs/SUMMARY.md";
 /// The mutant whose failure the README shows.
 const EXAMPLE: &str = "C1a";
 const EXAMPLE_MARK: &str = "<!-- the built manual links to the interactive page here -->";
+/// The place of the page `GUIDE_FILE` in the table of contents. A checkout lacks that page.
+const GUIDE_MARK: &str = "<!-- the built manual lists the generated page of common bugs here -->";
 
 pub(crate) fn build(sh: &Shell) -> Result<()> {
     Toolset::Book.require(sh)?;
@@ -24,25 +28,27 @@ pub(crate) fn build(sh: &Shell) -> Result<()> {
     workspace::copy(sh, &SOURCES, &source.current_dir())?;
     source.write_file(GUIDE_FILE, guide(&Catalogue::read(&root())?))?;
     add_example(sh, &source)?;
-    link_check(&book, "src/**/*.md").run()?;
+    link_check(&book, ["src/**/*.md"]).run()?;
 
     cmd!(book, "mv src/docs/book.toml .").run()?;
     source.write_file("SUMMARY.md", summary_from_root(sh)?)?;
+    shell::edit(&source, "SUMMARY.md", GUIDE_MARK, &format!("  * [Common bugs]({GUIDE_FILE})"))?;
     shell::edit(&source, "README.md", &format!("[table of contents]({SUMMARY})"), "sidebar")?;
     cmd!(book, "mdbook build").run()?;
     // The page for status 404 has absolute links, which need a server.
-    link_check(&book, "html/**/*.html").args(["--exclude-path", "404.html"]).run()?;
+    link_check(&book, ["html/**/*.html"]).args(["--exclude-path", "404.html"]).run()?;
     println!("the manual is at {FOLDER}/html/index.html");
     Ok(())
 }
 
-/// Builds the manual, and shows that the link check can fail.
+/// Checks the links of the manual and of a plain checkout, and shows that the link check can fail.
 pub(crate) fn check(sh: &Shell) -> Result<()> {
     build(sh)?;
+    link_check(sh, workspace::files(sh, &["*.md"])?).run()?;
     let pages = shell::at(sh, shell::empty_folder(sh, "target/book-links")?);
     for link in ["missing.md", "page.md#missing"] {
         pages.write_file("page.md", format!("# Title\n\n[link]({link})\n"))?;
-        let output = link_check(&pages, "page.md").read_expecting(&[2])?;
+        let output = link_check(&pages, ["page.md"]).read_expecting(&[2])?;
         ensure!(output.contains(link), "lychee does not name the dead link {link}:\n{output}");
     }
     Ok(())
@@ -61,8 +67,8 @@ fn summary_from_root(sh: &Shell) -> Result<String> {
 }
 
 /// Links to other sites are not checked, because they would make CI depend on the network.
-fn link_check<'a>(sh: &'a Shell, pattern: &str) -> Cmd<'a> {
-    cmd!(sh, "lychee --offline --include-fragments --no-ignore --no-progress {pattern}")
+fn link_check(sh: &Shell, patterns: impl IntoIterator<Item: AsRef<OsStr>>) -> Cmd<'_> {
+    cmd!(sh, "lychee --offline --include-fragments --no-ignore --no-progress {patterns...}")
 }
 
 #[cfg(test)]

@@ -1,7 +1,8 @@
 //! Renders `docs/figures.md` from its template, and the README's table.
 //!
 //! In the template, a line `{{table NAME}}` stands for that table, and `{{facts STEP...}}` for the single
-//! figures of these steps or groups. `{{release}}` and `{{machine}}` may be anywhere.
+//! figures of these steps or groups. `{{release}}` and `{{machine}}` may be anywhere. Links begin with
+//! `../docs/`, so that they also work in the template.
 
 use std::collections::BTreeSet;
 
@@ -50,6 +51,7 @@ impl Published {
     fn render(&self, template: &str) -> Result<String> {
         let machines = BTreeSet::from_iter(self.steps.values().map(|it| it.machine.as_str()));
         let template = template
+            .replace("](../docs/", "](")
             .replace("{{release}}", &self.release)
             .replace("{{machine}}", &Vec::from_iter(machines).join("; or "));
         let mut page = String::new();

@@ -16,6 +16,8 @@ pub(super) fn fill_in(folder: &Path, grading: &Grading, is_whole: bool) -> Resul
     let template = fs::read_to_string(&file).map_err(GradeError::not_written(&file))?;
     let names = Vec::from_iter(grading.parts().map(|(name, _)| name.as_str()));
     let text = template.replace("{part}", example(&names, is_whole));
+    // The template's links begin in `handout/`, so that they also work in a checkout.
+    let text = text.replace("](../docs/", "](docs/");
     write_bytes(text.replace("{parts}", &table(grading)).as_bytes(), &file)
 }
 
