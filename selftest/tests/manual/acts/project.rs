@@ -143,7 +143,7 @@ fn measure_figures(act: &Act, course: &Shell) {
 }
 
 fn draw_the_example(act: &Act, course: &Shell) {
-    let command = act.quote("docs/picture.md", "cargo xtask pictures --shots");
+    let command = act.quote("CONTRIBUTING.md", "cargo xtask pictures --shots");
     course.run(format!("rm docs/example/C1a.png\n{}", &*command)).succeeds();
     course.has("docs/example/C1a.png");
 }
