@@ -105,7 +105,8 @@ impl Persister {
         self.save_between_crash_points(state, Some(snapshot));
     }
 
-    /// `None` keeps the snapshot.
+    /// Saves, with a scheduling point before and after: the server can crash at either. A
+    /// `snapshot` of `None` keeps the saved one.
     #[track_caller]
     fn save_between_crash_points(&self, state: &[u8], snapshot: Option<&[u8]>) {
         let place = guest::place_of(Location::caller());
@@ -200,9 +201,9 @@ pub fn save_raft_state(persister: &Persister, state: &[u8]) {
 /// in common. It reuses the memory, and only writes where the two differ, because most of a save is
 /// the same as in the previous one.
 ///
-/// It copies in small pieces, for a second reason too. On some processors the instruction for long
-/// copies is several times slower if source and target begin at the same offset in a page, and two
-/// large allocations do.
+/// Small pieces also avoid a slow path. On some processors the instruction for long copies is
+/// several times slower if source and target begin at the same offset in a page, as two large
+/// allocations do.
 fn overwrite(saved: &mut Vec<u8>, bytes: &[u8]) -> Option<usize> {
     const PIECE_BYTES: usize = 2048;
     let is_resized = saved.len() != bytes.len();

@@ -61,7 +61,7 @@ impl<T: Debug + 'static> Lend for RwLock<T> {
     type State = T;
 
     fn try_lend(&self, read: &mut dyn FnMut(&T)) {
-        // A reader would have to let a waiting writer go first.
+        // Not `try_read`, which fails while a writer is waiting, even if the lock is free.
         if let Some(state) = self.try_write() {
             read(&state);
         }

@@ -1,4 +1,4 @@
-//! The default way to wait for the end of a leadership.
+//! The default implementation of `Raft::wait_while_leader`.
 
 use std::sync::Arc;
 

@@ -5,7 +5,7 @@
 //! student's manifest. Lines that begin with `//~` must occur in the compiler's output. A file
 //! without such lines must compile.
 //!
-//! The files only look for our own words, because the compiler's words change from version to
+//! The files only look for our own messages, because the compiler's wording changes from version to
 //! version.
 
 use std::fs;
