@@ -1,8 +1,9 @@
 //! Lets serde's attributes `tag`, `flatten` and `untagged` read a `Vec<u8>`.
 //!
-//! labgob writes a `Vec<u8>` as bytes. With these attributes, serde first reads a value into a buffer
-//! without knowing its type. The buffer would give the bytes to a `String`, but not to a `Vec<u8>`. So
-//! [`Reader`] hands bytes as a sequence to code that asks for no type, and passes all else on.
+//! labgob writes a `Vec<u8>` as bytes. With these attributes, serde first reads a value into a
+//! buffer without knowing its type. The buffer would give the bytes to a `String`, but not to a
+//! `Vec<u8>`. So [`Reader`] presents bytes as a sequence to a caller of `deserialize_any`, and
+//! forwards everything else.
 
 use std::fmt;
 
@@ -14,7 +15,7 @@ use serde::de::{
 
 use crate::identifier::Identifier;
 
-/// How bytes reach code that asks for no type.
+/// The form in which a caller of `deserialize_any` gets bytes.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Bytes {
     AsSequence,
@@ -25,7 +26,8 @@ pub(crate) enum Bytes {
 /// Wraps a deserializer, and each of serde's helpers through which it reaches the parts of a value.
 pub(crate) struct Reader<T>(pub(crate) T, pub(crate) Bytes);
 
-/// Wraps a visitor. `own` is for the value that it visits, and `parts` for the values inside it.
+/// Wraps a visitor. `own` is the form of bytes for the visited value, and `parts` the form for the
+/// values inside it.
 struct Visiting<V> {
     visitor: V,
     own: Bytes,
@@ -33,7 +35,7 @@ struct Visiting<V> {
 }
 
 impl<T> Reader<T> {
-    /// The visitor of a value whose type is known.
+    /// Wraps the visitor of a value whose type is known. Its own bytes need no conversion.
     #[inline(always)]
     fn typed<V>(&self, visitor: V) -> Visiting<V> {
         Visiting { visitor, own: Bytes::AsSlice, parts: self.1 }

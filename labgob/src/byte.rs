@@ -6,7 +6,7 @@ use std::{ptr, slice};
 
 use serde::{Serialize, Serializer};
 
-/// The bytes of `items`, if it iterates over a slice of them.
+/// Returns the remaining bytes of `items`, if it is an iterator over a `[u8]`.
 ///
 /// A loop over the items is only as fast as a copy if the compiler inlines it. In an incremental
 /// build, such as a student's, it does not.
@@ -22,7 +22,7 @@ pub(crate) fn as_slice<I>(items: &I) -> Option<&[u8]> {
     Some(items.as_slice())
 }
 
-/// Whether `T` is `u8`, or a reference to one. The compiler knows the answer.
+/// Whether `T` is `u8`, or a reference to one. The optimizer turns this into a constant.
 #[inline(always)]
 pub(crate) fn is_byte<T>() -> bool {
     matches!(type_name::<T>(), "u8" | "&u8")
@@ -34,6 +34,7 @@ pub(crate) fn byte_of<T: Serialize>(value: T) -> u8 {
     value.serialize(OnlyByte).unwrap_or(0)
 }
 
+/// A serializer that returns a `u8`, and refuses every other type.
 struct OnlyByte;
 
 type Impossible = serde::ser::Impossible<u8, Error>;

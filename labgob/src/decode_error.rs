@@ -109,7 +109,8 @@ impl DecodeError {
         &self.0.kind
     }
 
-    /// An error in the first value, at its first byte.
+    /// Creates an error at the first byte of the first value. The decoder then fills in the real
+    /// position.
     #[cold]
     pub(crate) fn new(kind: DecodeErrorKind) -> Self {
         let path = String::new();
@@ -166,7 +167,8 @@ impl DecodeErrorKind {
         }
     }
 
-    /// `rmp-serde` keeps only the text of serde's standard errors. Any other text is a `Message`.
+    /// Recovers the kind from the text of one of serde's standard errors, because `rmp-serde` keeps
+    /// only that text. Any other text becomes a `Message`.
     fn of_message(message: &str) -> Self {
         let name_after = |start| Some(message.strip_prefix(start)?.strip_suffix('`')?.to_owned());
         let facts_after = |start, separator| {

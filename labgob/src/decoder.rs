@@ -24,11 +24,12 @@ pub struct Decoder<'de> {
     count: usize,
     /// The type that the last value was saved as, if the buffer names it.
     saved_as: Option<&'de str>,
-    /// The last two names that were found to mean the same type.
+    /// The last pair of type names, saved and read, that meant the same type. It spares the next
+    /// value the comparison.
     same_types: (&'de str, &'static str),
 }
 
-/// The next value of a decoder, which has not moved yet.
+/// The result of `Decoder::peek`: the next value, its type tag, and the bytes after it.
 struct Next<'de> {
     value: Value<'de>,
     saved_as: Option<&'de str>,
@@ -99,8 +100,8 @@ impl<'de> Decoder<'de> {
         if self.is_at_end() { Ok(()) } else { Err(self.left_over("")) }
     }
 
-    /// Finds the end of the next value. This also checks its lengths and its depth, because
-    /// `rmp-serde` follows nested enums without a limit.
+    /// Finds the next value, without moving past it. This also checks its lengths and its depth,
+    /// because `rmp-serde` follows nested enums without a limit.
     fn peek(&self, read_as: &str) -> Result<Next<'de>, DecodeError> {
         if self.is_at_end() {
             return Err(self.error(DecodeErrorKind::NoValueLeft, read_as));
@@ -113,6 +114,7 @@ impl<'de> Decoder<'de> {
         }
     }
 
+    /// Moves past a value that `peek` has returned.
     #[inline]
     fn pass(&mut self, next: &Next<'de>) {
         self.rest = next.after;
@@ -120,7 +122,8 @@ impl<'de> Decoder<'de> {
         self.count += 1;
     }
 
-    /// Refuses another type if `rmp-serde` might not notice the difference.
+    /// Fails if the saved and the requested type differ in a way that `rmp-serde` might not notice:
+    /// in their options or tuples, or by a field that would be lost.
     fn check_type(
         &mut self,
         next: &Next<'de>,
@@ -143,7 +146,7 @@ impl<'de> Decoder<'de> {
         Err(error)
     }
 
-    /// An error in the next value.
+    /// Creates an error at the beginning of the next value.
     #[cold]
     fn error(&self, kind: DecodeErrorKind, read_as: &str) -> DecodeError {
         let mut error = DecodeError::new(kind);
@@ -153,6 +156,8 @@ impl<'de> Decoder<'de> {
         error
     }
 
+    /// Creates the error for a value that `rmp-serde` has rejected, with the path to the wrong
+    /// part.
     #[cold]
     fn unreadable(
         &self,
@@ -191,12 +196,13 @@ pub fn from_bytes<'de, T: Deserialize<'de>>(bytes: &'de [u8]) -> Result<T, Decod
     Ok(value)
 }
 
-/// If both tries fail, the error is that of the first, which suits all types that own their bytes.
+/// Decodes a `T`, first with untyped bytes as a sequence, and then as a slice. If both attempts
+/// fail, returns the first error, because that form suits all types that own their bytes.
 fn deserialize<'de, T: Deserialize<'de>>(bytes: &'de [u8]) -> Result<T, Error> {
     read(bytes, Bytes::AsSequence).or_else(|error| read(bytes, Bytes::AsSlice).map_err(|_| error))
 }
 
-/// Not inlined, so that the code for `T` exists only once.
+/// Makes one attempt to decode a `T`. Not inlined, so that the code for `T` exists only once.
 #[inline(never)]
 fn read<'de, T: Deserialize<'de>>(bytes: &'de [u8], untyped: Bytes) -> Result<T, Error> {
     T::deserialize(Reader(&mut rmp_serde::Deserializer::from_read_ref(bytes), untyped))

@@ -23,15 +23,15 @@ struct Details {
 
 /// The reason of an [`EncodeError`].
 ///
-/// labgob encodes everything that serde can describe, so only `Message`, `WrongLength` and `TooLong`
-/// occur. The others remain for programs that name them.
+/// labgob encodes everything that serde can describe, so only `Message`, `WrongLength` and
+/// `TooLong` occur. The other variants exist so that programs that name them still compile.
 #[derive(Clone, Debug, PartialEq, Eq, Error)]
 #[non_exhaustive]
 pub enum EncodeErrorKind {
     /// The error of the value's own `Serialize`.
     #[error("{0}")]
     Message(String),
-    /// A `Serialize` wrote another number of elements than it announced.
+    /// A `Serialize` wrote a different number of elements than it announced.
     #[error("{announced} elements were announced and {written} written")]
     WrongLength {
         /// The number given when the sequence, map or struct began.

@@ -1,13 +1,13 @@
 //! Reads the name of a field or a variant with one visitor for all types.
 //!
-//! serde derives a visitor for the names of each struct and enum. `rmp-serde` would be compiled again for
-//! each of them, in the student's crate.
+//! serde derives a visitor for the names of each struct and enum. Without this module, `rmp-serde`
+//! would be compiled again for each of them, in the student's crate.
 
 use std::fmt;
 
 use serde::de::{Deserialize, Deserializer, Error, Visitor};
 
-/// A name. With `flatten`, it can also be any other key of a map.
+/// The name of a field or a variant. With `flatten`, it can also be any other key of a map.
 pub(crate) enum Identifier<'de> {
     Text(&'de str),
     Bytes(&'de [u8]),
@@ -19,7 +19,7 @@ pub(crate) enum Identifier<'de> {
 }
 
 impl<'de> Identifier<'de> {
-    /// Gives it to the visitor that has asked for it.
+    /// Passes this identifier to the visitor that asked for it.
     pub(crate) fn visit<V: Visitor<'de>, E: Error>(self, visitor: V) -> Result<V::Value, E> {
         match self {
             Self::Text(text) => visitor.visit_borrowed_str(text),

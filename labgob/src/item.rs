@@ -1,4 +1,5 @@
-//! The items of MessagePack: reads one, or skips a whole value.
+//! Reads one item of MessagePack, or skips a whole value. An *item* is a scalar, or the header of a
+//! sequence or a map. Its first byte is the *marker*.
 
 /// How deeply sequences, maps and structs may nest. The limit protects the stack from damaged
 /// bytes.
@@ -56,7 +57,7 @@ impl<'a> Item<'a> {
     }
 }
 
-/// A number of `WIDTH` bytes.
+/// Takes a big-endian number of `WIDTH` bytes from `rest`.
 #[inline(always)]
 fn number<const WIDTH: usize>(rest: &mut &[u8]) -> Option<u64> {
     let (bytes, after) = rest.split_first_chunk::<WIDTH>()?;
@@ -64,14 +65,15 @@ fn number<const WIDTH: usize>(rest: &mut &[u8]) -> Option<u64> {
     Some(bytes.iter().fold(0, |number, byte| number << 8 | u64::from(*byte)))
 }
 
-/// The number of bytes that the length before them gives.
+/// Takes a length of `WIDTH` bytes from `rest`, and then that many bytes, which it returns.
 #[inline(always)]
 fn with_length<'a, const WIDTH: usize>(rest: &mut &'a [u8]) -> Option<&'a [u8]> {
     let length = number::<WIDTH>(rest)? as usize;
     rest.split_off(..length)
 }
 
-/// For each marker of a scalar whose size it alone gives: that size, with the marker. Otherwise 0.
+/// The size of an item in bytes, including its marker, indexed by marker. 0 for sequences and maps,
+/// and wherever the marker alone does not give the size.
 const FIXED_BYTES: [u8; 256] = {
     let mut sizes = [0; 256];
     let mut marker = 0;
@@ -125,7 +127,8 @@ fn skip_other(bytes: &[u8], start: usize, depth: usize) -> Option<usize> {
     }
 }
 
-/// The recursion is in a function of its own, so that skipping a number needs no call.
+/// Skips `parts` values, and returns the end of the last. The recursion is in this separate
+/// function, so that `skip` can be inlined and a number needs no call.
 fn skip_parts(bytes: &[u8], start: usize, mut parts: usize, depth: usize) -> Option<usize> {
     let depth = depth.checked_sub(1)?;
     let mut end = start;

@@ -4,7 +4,7 @@
 //! share memory by accident.
 //!
 //! * [`Encoder`] and [`Decoder`] put several values into one buffer. Servers use them for the state
-//!   that they save. The name of its type comes before each value.
+//!   that they save. Each value is preceded by the name of its type.
 //! * [`to_bytes`] and [`from_bytes`] are for one value whose type both sides know: a message, a
 //!   command, a snapshot. Each of the two pairs can read what the other one wrote.
 //! * [`Value`] reads a message by the names of its fields, without its type.
@@ -47,9 +47,9 @@
 //! * Bytes from another source give an error, never a panic. labgob allocates no memory for
 //!   elements that the bytes cannot contain.
 //!
-//! Each value is MessagePack.
+//! Each value is encoded as MessagePack.
 
-// `byte::as_slice` has the only exception.
+// Only `byte::as_slice` is exempt.
 #![deny(unsafe_code)]
 
 mod buffered;

@@ -6,7 +6,7 @@ use crate::decode_error::DecodeErrorKind;
 use crate::item::{Item, MAX_DEPTH};
 use crate::value::Value;
 
-/// `entries` and `[2].command` as `entries[2].command`.
+/// Joins two paths: `entries` and `[2].command` give `entries[2].command`.
 pub(crate) fn joined(outer: &str, inner: &str) -> String {
     if outer.is_empty() || inner.is_empty() || inner.starts_with('[') {
         format!("{outer}{inner}")
@@ -15,7 +15,7 @@ pub(crate) fn joined(outer: &str, inner: &str) -> String {
     }
 }
 
-/// The end of a message that names this path.
+/// The suffix `, in PATH` for an error message. Empty if the path is empty.
 pub(crate) fn in_path(path: &str) -> String {
     if path.is_empty() { String::new() } else { format!(", in {path}") }
 }
@@ -31,6 +31,7 @@ pub(crate) fn damage(bytes: &[u8]) -> DecodeErrorKind {
             continue;
         }
         open.push(parts - 1);
+        // These are MessagePack's unused marker and its extension types.
         if let Some(marker @ (0xc1 | 0xc7..=0xc9 | 0xd4..=0xd8)) = rest.first() {
             return DecodeErrorKind::Malformed(format!("a value begins with {marker:#x}"));
         }
@@ -50,8 +51,8 @@ pub(crate) fn damage(bytes: &[u8]) -> DecodeErrorKind {
 
 /// The path and the offset of the part of `value` at which `decode` fails with `kind`.
 ///
-/// `rmp-serde` does not tell how far it has read. So this searches for the shortest beginning of
-/// the bytes on which it fails for another reason than their end.
+/// `rmp-serde` does not report how far it has read. So a binary search finds the shortest prefix of
+/// the bytes on which `decode` fails for a reason other than the end of its input.
 #[cold]
 pub(crate) fn wrong_part<'de>(
     value: Value<'de>,
@@ -79,7 +80,8 @@ pub(crate) fn wrong_part<'de>(
     {
         around.push((joined(path, &step), part));
     }
-    // serde misses a field only after it has read the last part of the struct.
+    // serde reports a missing field only after it has read the last part of the struct. So go back
+    // to the innermost struct that lacks the field.
     if let DecodeErrorKind::MissingField(name) = kind {
         let lacks_it = |part: &Value<'_>| part.fields().is_some() && part.field(name).is_none();
         around.retain(|(_, part)| lacks_it(part));

@@ -1,8 +1,8 @@
-//! Writes the items of MessagePack. Small numbers, names and short lengths are nearly all of a log,
-//! so they take a short cut; `rmp` writes the rest.
+//! Writes the items of MessagePack. Small numbers, names and short lengths make up nearly all of a
+//! log, so they have a fast path; `rmp` writes the rest.
 //!
-//! A dev build calls these methods, and does not inline them. A student's crate is compiled
-//! incrementally, and there each step inside them would be a call of its own.
+//! A dev build does not inline these methods, on purpose. A student's crate is compiled
+//! incrementally, so each operation that was inlined into it would be a call of its own.
 
 use rmp::Marker;
 use rmp::encode::{self, ByteBuf};
@@ -84,7 +84,8 @@ impl Output {
         Ok(())
     }
 
-    /// For the name of a field, the compiler turns this into a few stores.
+    /// Writes the name of a field. The name is a constant, so the compiler turns this into a few
+    /// stores.
     #[cfg_attr(not(debug_assertions), inline(always))]
     pub(crate) fn name(&mut self, name: &'static str) -> Result<(), EncodeError> {
         if 32 <= name.len() {
@@ -110,7 +111,7 @@ impl Output {
     }
 }
 
-/// A length as the format stores it.
+/// Converts a length to the 32 bits that the format has for it.
 #[inline(always)]
 pub(crate) fn fitting(length: usize) -> Result<u32, EncodeError> {
     u32::try_from(length).map_err(|_| EncodeError::new(EncodeErrorKind::TooLong(length)))

@@ -46,8 +46,8 @@ impl<'a> Elements<'a> {
         Some(Self { rest, left })
     }
 
-    /// Shows each field of the next element to `show`. This reads the element once; `next` followed
-    /// by [`Value::fields`] reads it twice.
+    /// Calls `show` with each field of the next element. This reads the element once; `next`
+    /// followed by [`Value::fields`] reads it twice.
     ///
     /// Returns `None` at the end, and otherwise whether the element was a complete struct. If it
     /// was not, no element follows.

@@ -1,4 +1,4 @@
-//! Writes MessagePack as `rmp-serde` does, and copies a `Vec<u8>` at once.
+//! Writes MessagePack as `rmp-serde` does, but copies a `Vec<u8>` in one piece.
 //!
 //! `rmp-serde` writes commands byte by byte, which is too slow for servers that save their whole log
 //! after each change (`docs/design/codec.md`).
@@ -18,7 +18,7 @@ type Written = Result<(), EncodeError>;
 /// A sequence reserves at most this much for each element, in case its first one is unusually large.
 const RESERVED_BYTES_MAX: usize = 128;
 
-/// Appends `value` to `bytes`. After an error, a part of it may be there.
+/// Appends `value` to `bytes`. After an error, `bytes` may end with a part of the value.
 #[inline]
 pub(crate) fn write<T: Serialize + ?Sized>(bytes: &mut Vec<u8>, value: &T) -> Written {
     let mut writer = Writer { output: Output::new(take(bytes)) };
@@ -32,21 +32,22 @@ struct Writer {
 }
 
 impl Writer {
-    /// Begins a sequence. An unknown number of parts gets four bytes, to be filled later.
+    /// Begins a sequence. If its length is unknown, this writes a placeholder of four bytes, which
+    /// `Parts::finish` fills in.
     #[inline(always)]
     fn array(&mut self, announced: Option<usize>) -> Result<Parts<'_>, EncodeError> {
         self.output.array_length(announced.unwrap_or(u32::MAX as usize))?;
         Ok(Parts { start: self.output.bytes().len(), writer: self, announced, written: 0 })
     }
 
-    /// The same for a map or a struct.
+    /// Like `array`, for a map or a struct.
     #[inline(always)]
     fn map(&mut self, announced: Option<usize>) -> Result<Parts<'_>, EncodeError> {
         self.output.map_length(announced.unwrap_or(u32::MAX as usize))?;
         Ok(Parts { start: self.output.bytes().len(), writer: self, announced, written: 0 })
     }
 
-    /// A variant with data is a map from its name to the data.
+    /// Begins a variant with data, which is encoded as a map from its name to the data.
     #[inline]
     fn variant(&mut self, name: &'static str) -> Result<&mut Self, EncodeError> {
         self.output.map_length(1)?;
@@ -236,7 +237,7 @@ impl<'w> Serializer for &'w mut Writer {
     }
 }
 
-/// The elements or fields of a value.
+/// Writes and counts the elements or fields of one value.
 struct Parts<'w> {
     writer: &'w mut Writer,
     /// Where the first part begins.
@@ -263,7 +264,8 @@ impl Parts<'_> {
         value.serialize(&mut *self.writer).map_err(|error| error.in_field(name))
     }
 
-    /// The entries of a log have similar sizes. So a long log is not moved while the buffer grows.
+    /// Reserves room for the remaining elements, estimated from the size of the first. The entries
+    /// of a log have similar sizes, so this avoids reallocations while a long log is written.
     #[inline]
     fn reserve_like_the_first(&mut self) {
         let bytes = self.writer.output.bytes();

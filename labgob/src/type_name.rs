@@ -9,7 +9,7 @@ use serde::de::{Deserialize, Deserializer, Error as _, Visitor};
 
 use crate::value::Value;
 
-/// `&alloc::vec::Vec<raft::log::Entry>` as `Vec<Entry>`.
+/// Removes modules and references: `&alloc::vec::Vec<raft::log::Entry>` becomes `Vec<Entry>`.
 #[cold]
 pub(crate) fn short_name(type_name: &str) -> String {
     words(type_name).filter(|word| !word.ends_with([':', '&'])).collect()
@@ -27,7 +27,7 @@ pub(crate) fn is_same_shape(saved: &str, read: &str) -> bool {
     shape(saved) == shape(read)
 }
 
-/// `(u64, Option<Vec<u8>>)` as `(,?)`.
+/// Reduces a type's name to its tuples and options: `(u64, Option<Vec<u8>>)` becomes `(,?)`.
 fn shape(type_name: &str) -> String {
     let mut shape = String::new();
     let mut open_brackets = Vec::new();
@@ -48,7 +48,7 @@ fn shape(type_name: &str) -> String {
     shape
 }
 
-/// Each word with the sign that follows it.
+/// Splits a type's name after each punctuation mark or space: `Vec<u8>` gives `Vec<` and `u8>`.
 fn words(type_name: &str) -> impl Iterator<Item = &str> {
     type_name.split_inclusive(|c: char| !(c.is_alphanumeric() || c == '_'))
 }
@@ -67,7 +67,7 @@ pub(crate) fn fields_of<'de, T: Deserialize<'de>>() -> Option<&'static [&'static
     fields
 }
 
-/// Notes which fields a struct asks for, and gives it none.
+/// A deserializer that records which fields a struct asks for, and then fails.
 struct FieldNames<'a>(&'a mut Option<&'static [&'static str]>);
 
 impl<'de> Deserializer<'de> for FieldNames<'_> {

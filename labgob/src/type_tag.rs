@@ -3,8 +3,8 @@
 //! No value begins like a tag. So a decoder can also read values without one, as
 //! [`to_bytes`](crate::to_bytes) writes them.
 
-/// The value has the type of the one before it: a log has many entries of one type. MessagePack
-/// never uses this byte.
+/// The tag of a value with the same type as the previous one. It saves space, because a log has
+/// many entries of one type. MessagePack never uses this byte.
 const SAME_TYPE: u8 = 0xc1;
 
 /// MessagePack's "ext 8" and "ext 32": the length of the name follows, then the kind, then the name.

@@ -61,7 +61,7 @@ impl<'a> Value<'a> {
         }
     }
 
-    /// Whether it is an option without a value.
+    /// Whether the value is the `None` of an option.
     #[inline]
     pub fn is_none(self) -> bool {
         matches!(self.item(), Some(Item::Nil))
@@ -116,7 +116,8 @@ impl<'a> Value<'a> {
         }
     }
 
-    /// The value as an option. `Some(x)` has the bytes of `x`, so only damaged bytes are no option.
+    /// The value as an option. `Some(x)` has the bytes of `x`, so the outer `None` only means
+    /// damaged bytes.
     pub fn as_option(self) -> Option<Option<Self>> {
         match self.item()? {
             Item::Nil => Some(None),
@@ -186,7 +187,7 @@ impl<'a> Value<'a> {
     }
 }
 
-/// On one line, with the number of bytes instead of the bytes:
+/// Prints the value on one line, and only the length of a byte string:
 /// `{term: 3, entries: [{term: 3, command: <7 bytes>}]}`. Damaged bytes are `?`.
 impl fmt::Display for Value<'_> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
