@@ -30,11 +30,12 @@ impl fmt::Display for MethodName {
 /// Carries requests to a server and replies back. This is the network's side of a [`ClientEnd`].
 pub trait Transport: Send + Sync {
     /// Sends a request and waits for the reply. `None` means that no reply came, for any reason.
-    /// `place` is the line of the call, for messages.
+    /// `place` is the line of the call, for error messages.
     fn call(&self, method: MethodName, args: Vec<u8>, place: Place) -> Option<Vec<u8>>;
 }
 
-/// An end for sending. It leads to exactly one server, which the end's owner cannot choose.
+/// A caller's endpoint in the network, or *end*. It leads to exactly one server, which the end's
+/// owner cannot choose.
 ///
 /// The network may delay, lose and reorder the messages of an end, or cut it off completely; the
 /// end itself does not show that. A clone is cheap, and is another handle to the same end. Any
@@ -73,7 +74,7 @@ impl ClientEnd {
     }
 }
 
-/// An end passes bytes on as they are.
+/// An end is a transport too: it forwards the bytes unchanged.
 impl Transport for ClientEnd {
     fn call(&self, method: MethodName, args: Vec<u8>, place: Place) -> Option<Vec<u8>> {
         self.transport.call(method, args, place)

@@ -8,7 +8,7 @@ use crate::error::DispatchError;
 
 type Dispatch = dyn Fn(&str, &[u8]) -> Result<Vec<u8>, DispatchError> + Send + Sync;
 
-/// The methods of a server under one name. You call them with bytes.
+/// A named group of a server's RPC methods. Their arguments and replies are encoded bytes.
 ///
 /// A trait from [`service!`](crate::service!) has `into_service`, which creates this from an `Arc`
 /// of your server and keeps the server alive. A clone is cheap, and is another handle to the same

@@ -1,4 +1,4 @@
-//! Copies of requests that the network keeps, so that they can arrive again at any age.
+//! Copies of requests that the network keeps, so that a test can replay them much later.
 
 use labrpc::MethodName;
 
@@ -12,12 +12,12 @@ pub(crate) struct Copies {
     packets: Vec<Packet>,
     /// The number of requests to keep for each method.
     wanted_count: usize,
-    /// The number that were kept since the last call of [`Network::keep_copies`].
+    /// How many requests of each method were kept since the last call of [`Network::keep_copies`].
     kept_counts: Vec<(MethodName, usize)>,
 }
 
 impl Copies {
-    /// Keeps a copy of a request that has arrived, if its method needs more.
+    /// Keeps a copy of a request that has arrived, unless its method has enough copies.
     pub(crate) fn see(&mut self, packet: &Packet) {
         if self.wanted_count == 0 {
             return;

@@ -1,4 +1,4 @@
-//! The life of one call.
+//! Takes one call through the network, from its request to its reply.
 //!
 //! `send` plans the call. `travel` and `dispatch` bring the request to the destination's machine.
 //! `returned` runs when the handler is done, and checks whether the call is still alive. `deliver`
@@ -48,8 +48,8 @@ impl State {
     ///
     /// Under the real clock each waiting call needs an OS thread. A leader that is cut off from six
     /// peers makes sixty calls a second, so with long delays two hundred would wait at the same
-    /// time. Therefore only one call from each source waits that long. The others fail as soon as
-    /// without long delays.
+    /// time. Therefore only one call from each source waits that long. The others fail after the
+    /// usual short delay.
     fn no_answer_after(&mut self, source: PartyId) -> Duration {
         let Self { registry, faults, random, .. } = self;
         let now = labrt_host::now();
@@ -114,7 +114,7 @@ impl Shared {
         }
     }
 
-    /// The request travels to the server.
+    /// Carries the request to the server after the planned delay, or loses it.
     fn travel(self: &Arc<Self>, call: Call) {
         let delay = call.plan.request_delay;
         if call.plan.request_lost {
@@ -191,7 +191,8 @@ impl Shared {
         });
     }
 
-    /// The handler has returned. Runs on the server's machine.
+    /// Sends the reply back after the handler has returned, unless the call has failed meanwhile.
+    /// Runs on the server's machine.
     fn returned(self: &Arc<Self>, packet: Packet, server: Arc<Server>, plan: Plan) {
         let mut state = self.state.lock();
         let entry = remove(&mut state.in_flight, |entry| entry.call == packet.id);
@@ -239,7 +240,8 @@ impl Shared {
         }
     }
 
-    /// The request will arrive once more. Nobody waits for the second reply.
+    /// Delivers the request a second time, after the delay `after`. Nobody waits for the second
+    /// reply.
     pub(crate) fn duplicate(self: &Arc<Self>, after: Duration, packet: Packet) {
         let shared = Arc::clone(self);
         let arrive = move || {
@@ -262,8 +264,8 @@ impl Shared {
         if after.is_zero() { arrive() } else { event::after(after, arrive) }
     }
 
-    /// The check that the classic network makes for a call whose handler is running: is the call
-    /// still alive?
+    /// Fails a call whose handler is running, if its reply can no longer arrive. See `in_flight.rs`
+    /// for the time of this check.
     pub(crate) fn look(&self, call: CallId) {
         let dead = {
             let State { in_flight, registry, .. } = &mut *self.state.lock();
@@ -287,12 +289,12 @@ impl Shared {
         }
     }
 
-    /// Returns the call if no hold keeps its message.
+    /// Gives the call to the first hold that matches its message. Returns the call if none does.
     fn unless_held(&self, call: Call) -> Option<Call> {
-        // The list stays locked, so that the hold cannot end before it has the message.
         if !self.has_held.load(Relaxed) {
             return Some(call);
         }
+        // The list stays locked, so that the hold cannot end before it has the message.
         let filters = self.filters.read();
         let filter = filters.iter().find(|it| (it.predicate)(&call.packet.message()));
         let Some(filter) = filter else { return Some(call) };
@@ -300,7 +302,7 @@ impl Shared {
         None
     }
 
-    /// The message will never arrive.
+    /// Reports to the taps that the message will never arrive.
     pub(crate) fn show_dropped(&self, cause: Cause, packet: &Packet) {
         let stage = match packet.message().direction() {
             Direction::Request => Stage::RequestDropped(cause),
@@ -310,7 +312,8 @@ impl Shared {
     }
 }
 
-/// Runs the handler. If it cannot, the program has a bug, and the run ends.
+/// Runs the handler, and returns its encoded reply. If the request cannot be decoded or the reply
+/// cannot be encoded, the program has a bug, and the run ends.
 fn answer(server: &Server, packet: &Packet) -> Vec<u8> {
     let method = packet.method;
     let service = server.service(method).expect("only calls that the server offers reach it");
@@ -319,7 +322,7 @@ fn answer(server: &Server, packet: &Packet) -> Vec<u8> {
     })
 }
 
-/// The caller gets no reply, and goes on after this time.
+/// Ends the call without a reply after the delay `after`, by dropping its completer.
 pub(crate) fn no_reply(after: Duration, completer: Completer<Vec<u8>>) {
     if !after.is_zero() {
         event::after(after, move || drop(completer));

@@ -17,9 +17,9 @@ const SHORT_DELAY_MS: u64 = 26;
 const LOST_PER_MILLE: u32 = 100;
 /// A call that reaches no server fails after at most this many milliseconds.
 const NO_ANSWER_MS: u64 = 99;
-/// The same with long delays.
+/// Replaces `NO_ANSWER_MS` if long delays are on.
 const NO_ANSWER_LONG_MS: u64 = 6999;
-/// The same if calls are refused at once.
+/// The time after which such a call fails if `refuses_at_once` is set.
 const REFUSAL_TIME: Duration = Duration::from_millis(1);
 /// Long reordering: 600 of 900 replies are late.
 const REORDERED: u32 = 600;
@@ -94,7 +94,7 @@ pub(crate) struct Faults {
     /// Whether a call that reaches no server fails within a millisecond.
     pub(crate) refuses_at_once: bool,
     pub(crate) long_reordering: bool,
-    /// Whether messages arrive that a machine had sent before it crashed.
+    /// Whether a message still arrives if its sender crashes while it travels.
     pub(crate) crashed_traffic_arrives: bool,
     pub(crate) latency: Delay,
     pub(crate) duplicates: Option<Duplicates>,

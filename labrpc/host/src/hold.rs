@@ -15,7 +15,8 @@ use crate::tap::Cause;
 
 type Predicate = dyn Fn(&Message<'_>) -> bool + Send + Sync;
 
-/// The network's part of a hold.
+/// The part of a `Hold` that the network shares: the predicate, and the messages that it has
+/// caught.
 pub(crate) struct HoldFilter {
     pub(crate) predicate: Box<Predicate>,
     pub(crate) held: Mutex<BTreeMap<CallId, Call>>,

@@ -1,9 +1,9 @@
 //! The calls whose handlers are running. If a reply can no longer arrive, its call fails.
 //!
-//! The classic network checks each of them every 100 ms: is the end still enabled, and does the
-//! same server still have the name? If not, the call fails, although its handler goes on. This
-//! network only checks when a setting changes. Then each affected call gets one event, at the time
-//! of the classic network's next check.
+//! The classic network (Go's labrpc) checks each of them every 100 ms: is the end still enabled,
+//! and does the same server still have the name? If not, the call fails, although its handler goes
+//! on. This network only checks when a setting changes. Then each affected call gets one event, at
+//! the time of the classic network's next check.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -38,13 +38,13 @@ impl Entry {
     }
 }
 
-/// The first check after `now` of a call whose handler began at `began`.
+/// The time of the first check after `now`, for a call whose handler began at `began`.
 pub(crate) fn first_look_after(began: Duration, now: Duration) -> Duration {
     let looks = now.saturating_sub(began).as_nanos() / LOOK_EVERY.as_nanos() + 1;
     began + LOOK_EVERY * u32::try_from(looks).unwrap_or(u32::MAX)
 }
 
-/// Removes a call. There are only a few, so a search through all of them is the fastest.
+/// Removes a call. There are only a few, so a linear search is the fastest.
 pub(crate) fn remove(calls: &mut Vec<Entry>, is_wanted: impl Fn(&Entry) -> bool) -> Option<Entry> {
     let position = calls.iter().rposition(is_wanted)?;
     Some(calls.swap_remove(position))

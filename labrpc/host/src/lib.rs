@@ -46,8 +46,8 @@
 //! ```
 //!
 //! # Compared with the classic network
-//! The same calls are delayed, lost, failed and counted, at the same times and equally often. These
-//! things differ:
+//! The classic network is the labrpc package of the original Go labs. This one delays, loses, fails
+//! and counts the same calls, at the same times and equally often. These things differ:
 //! * Delays are events, not threads: no thread runs for a message that is travelling.
 //! * All random decisions about a call are drawn when it is made, in the order of the calls.
 //! * The classic network checks each running call every 100 ms. This one only checks when a setting
@@ -71,6 +71,7 @@
 //! | `message` | a message, with its content by field name |
 //! | `tap` | shows every message to the tests |
 //! | `hold` | keeps single messages back |
+//! | `copies` | keeps copies of requests, to replay them later |
 //! | `state` | the state that all handles of a network share |
 
 #![forbid(unsafe_code)]

@@ -1,4 +1,4 @@
-//! A travelling message, with its content by field name.
+//! A message in the network. Tests read its content by field name.
 
 use std::borrow::Cow;
 use std::sync::Arc;
@@ -87,7 +87,7 @@ impl Message<'_> {
         self.0.place
     }
 
-    /// The source of the end through which the call was made.
+    /// The caller's name: that of its end, or of the machine that the end belongs to.
     pub fn caller(&self) -> &str {
         &self.0.names.caller
     }

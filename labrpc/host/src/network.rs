@@ -26,8 +26,8 @@ use crate::tap::Event;
 /// A new network is reliable and adds no delay. All random decisions come from the run's stream
 /// `network`, in the order of the calls.
 ///
-/// Its methods do not wait. Any lab thread and any event may call them. They panic if an end, or
-/// the party of a link, does not exist.
+/// Its methods do not wait. Any lab thread and any event may call them. They panic if they get the
+/// name of an end, or of one side of a link, that does not exist.
 #[derive(Clone)]
 pub struct Network {
     pub(crate) shared: Arc<Shared>,
@@ -43,8 +43,8 @@ impl Network {
         Self { shared: Arc::default() }
     }
 
-    /// Creates an end that leads to `server`, which may be added later. It is disabled. Its name is
-    /// also the sender of its messages.
+    /// Creates an end that leads to `server`, which may be added later. The end is disabled at
+    /// first. Its name is also the sender of its messages.
     ///
     /// # Panics
     /// If another end has this name.
@@ -169,7 +169,7 @@ impl Network {
 
     /// Stops all messages from `source` to `destination`. The other direction stays open. So
     /// requests from `source` do not arrive, and requests from `destination` are handled but never
-    /// answered. Earlier replies that travel already still arrive.
+    /// answered. Replies that are already on their way still arrive.
     pub fn cut(&self, source: &str, destination: &str) {
         self.set(|State { registry, faults, .. }| {
             let link = (registry.party(source), registry.party(destination));
@@ -243,15 +243,16 @@ impl Network {
         end.call(method, request, Location::caller())
     }
 
-    /// Changes settings that only later calls use.
+    /// Changes the state under its lock. A change that can fail a running call needs
+    /// `Shared::switch` instead.
     pub(crate) fn set<T>(&self, change: impl FnOnce(&mut State) -> T) -> T {
         change(&mut self.shared.state.lock())
     }
 
+    /// Makes a crash of `machine` revoke its ends and remove its servers.
     fn revoke_at_crash(&self, machine: &Machine) {
         let network = Arc::downgrade(&self.shared);
         let id = machine.id();
-        // Its ends and servers have no effect any more.
         machine.on_crash(move || {
             if let Some(shared) = network.upgrade() {
                 shared.switch(|state| state.registry.revoke(id));
@@ -284,8 +285,8 @@ impl Transport for End {
             // The caller is being ended, and sends nothing any more.
             _ if !labrt_host::is_alive() => drop(completer),
             Some(network) => network.send(self.id, method, args, completer, place),
-            // It does not fail at once, because a client that retries in a loop must let other
-            // threads run.
+            // The network is gone. The call still takes some time, because a client that retries in
+            // a loop must let other threads run.
             None => no_reply(Duration::from_micros(100), completer),
         }
         completion.wait(Operation::Rpc, labrt_host::guest::place_of(place))

@@ -1,5 +1,5 @@
-//! Knows all ends and servers, and where each end leads. Settings use names; calls use numbers,
-//! which are faster.
+//! The table of all ends and servers, and where each end leads. Settings use names; calls use
+//! numbers, which are faster.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -25,7 +25,7 @@ pub(crate) struct EndId(u32);
 
 struct Party {
     server: Option<Arc<Server>>,
-    /// Until this time, a call from here waits in a long delay. See `State::no_answer_after`.
+    /// When this party's call with a long delay ends. See `State::no_answer_after`.
     waits_until: Duration,
 }
 
@@ -35,7 +35,7 @@ pub(crate) struct End {
     pub(crate) destination: PartyId,
     pub(crate) enabled: bool,
     pub(crate) machine: Option<MachineId>,
-    /// The machine that it belongs to has crashed, so its messages go nowhere.
+    /// Whether the end's machine has crashed, so its messages go nowhere.
     pub(crate) revoked: bool,
 }
 
@@ -47,8 +47,9 @@ pub(crate) struct Registry {
     end_by_name: BTreeMap<String, EndId>,
     /// The ends that the crash of each machine will revoke.
     ends_by_machine: BTreeMap<MachineId, Vec<EndId>>,
-    /// Servers that have lost their name. They stay here while a request may still use them: a
-    /// timer event must not drop the last handle, because that can run a `Drop` in student code.
+    /// Servers that have crashed or were replaced. They stay here while a request may still use
+    /// them: a timer event must not drop the last handle, because that can run a `Drop` in student
+    /// code.
     retired: Vec<Arc<Server>>,
 }
 
@@ -91,7 +92,7 @@ impl Registry {
         self.ends[id.0 as usize].enabled = enabled;
     }
 
-    /// The number of a name. A new name gets one now.
+    /// Returns the ID of the party with this name, and adds the party if it is new.
     pub(crate) fn intern(&mut self, name: &str) -> PartyId {
         if let Some(&id) = self.party_by_name.get(name) {
             return id;
@@ -107,7 +108,7 @@ impl Registry {
         *id.unwrap_or_else(|| panic!("the network knows no end and no server named `{name}`"))
     }
 
-    /// Until this time, a call from there waits in a long delay.
+    /// When the call of party `id` that has a long delay ends.
     pub(crate) fn waits_until(&mut self, id: PartyId) -> &mut Duration {
         &mut self.parties[id.0 as usize].waits_until
     }

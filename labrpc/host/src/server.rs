@@ -5,8 +5,8 @@ use std::sync::atomic::AtomicU64;
 use labrpc::{MethodName, Service};
 use labrt_host::Machine;
 
-/// One incarnation of a server: its services, and the machine that runs their handlers. A restarted
-/// server is another one under the same name.
+/// One incarnation of a server: its services, and the machine that runs their handlers. A restart
+/// makes a new `Server` under the same name.
 #[derive(Debug)]
 pub struct Server {
     pub(crate) machine: Machine,
@@ -37,7 +37,7 @@ impl Server {
         self.service(method).is_some_and(|service| service.methods().contains(&method.method))
     }
 
-    /// The server's services and their methods, for messages.
+    /// Lists the server's services and their methods, for an error message.
     pub(crate) fn offer(&self) -> String {
         let lines: Vec<_> = self
             .services

@@ -24,9 +24,10 @@ pub(crate) struct Shared {
     pub(crate) state: Mutex<State>,
     pub(crate) taps: Taps,
     pub(crate) cut_watcher: OnceLock<Box<CutWatcher>>,
-    /// The network's part of its holds, in order of creation.
+    /// The filters of the active holds, in order of creation.
     pub(crate) filters: RwLock<Vec<Arc<HoldFilter>>>,
-    /// Whether it has ever had a hold. Most have none, and their messages need no lock for them.
+    /// Whether the network has ever had a hold. Most networks never do, so their messages need not
+    /// lock `filters`.
     pub(crate) has_held: AtomicBool,
 }
 
@@ -59,7 +60,7 @@ impl Default for State {
 }
 
 impl State {
-    /// Counts a call on this end, and describes it.
+    /// Counts a call on this end, and makes its packet.
     pub(crate) fn packet(
         &mut self,
         end: EndId,
@@ -87,7 +88,8 @@ impl State {
 }
 
 impl Shared {
-    /// Changes settings, and then plans a check for each call that this change kills.
+    /// Changes settings, and then schedules a check for each running call whose reply can no longer
+    /// arrive (see `in_flight.rs`).
     pub(crate) fn switch<T>(self: &Arc<Self>, change: impl FnOnce(&mut State) -> T) -> T {
         let now = labrt_host::now();
         let mut state = self.state.lock();

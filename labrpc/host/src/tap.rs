@@ -1,4 +1,4 @@
-//! Shows every message of a network.
+//! Taps: callbacks that see every message of a network, at each stage of its life.
 
 use std::sync::OnceLock;
 use std::time::Duration;
@@ -51,7 +51,7 @@ pub enum Cause {
     Duplicate,
 }
 
-/// The taps of a network, as a linked list. It only grows, so messages pass it without a lock.
+/// The taps of a network, as a linked list. It only grows, so reading it needs no lock.
 #[derive(Default)]
 pub(crate) struct Taps(OnceLock<(Box<Tap>, Box<Taps>)>);
 

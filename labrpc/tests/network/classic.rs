@@ -1,4 +1,4 @@
-//! The classic labrpc tests, with their old names. Each runs under both clocks.
+//! The tests of Go's labrpc, with their original names. Each runs under both clocks.
 
 use std::sync::Arc;
 

@@ -1,4 +1,4 @@
-//! Helpers for the tests of the network: the junk server of the classic tests, and a macro that
+//! Helpers for the tests of the network: the `JunkServer` of the tests from Go, and a macro that
 //! runs one test under both clocks.
 
 use std::sync::Arc;

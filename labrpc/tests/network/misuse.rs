@@ -1,4 +1,4 @@
-//! If a host or a submission makes a mistake, the run ends with a message that names it.
+//! If a host or a submission misuses the network, the run ends with a message that says how.
 
 use std::sync::Arc;
 
