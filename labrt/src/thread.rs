@@ -1,4 +1,4 @@
-//! Threads.
+//! Threads like those of std. Each belongs to the simulated machine of the thread that spawned it.
 
 use std::any::Any;
 use std::io;
@@ -37,7 +37,8 @@ pub struct Builder {
 }
 
 impl Builder {
-    /// Starts a thread without a name. Reports name it after the place that spawned it.
+    /// A builder for a thread without a name. Reports name such a thread after the place that
+    /// spawned it.
     pub fn new() -> Self {
         Self::default()
     }
@@ -97,7 +98,7 @@ pub struct Thread {
     name: Option<String>,
 }
 
-/// Each lab thread of a run has its own. Outside a run all threads have the same.
+/// Identifies a lab thread within its run. Outside a run, all threads have the same ID.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
 pub struct ThreadId(Option<u64>);
 

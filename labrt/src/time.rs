@@ -16,13 +16,13 @@ pub use crate::timer::Timer;
 /// ```
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Instant {
-    /// Under the virtual clock since the start of the run, otherwise since the first use in this
-    /// process.
+    /// Nanoseconds since the start of the run under the virtual clock. Otherwise they count from
+    /// the first use of the clock in this process.
     pub(crate) nanos: u64,
 }
 
 impl Instant {
-    /// This moment.
+    /// The current time.
     pub fn now() -> Self {
         Self { nanos: labrt_host::moment() }
     }
@@ -93,7 +93,7 @@ impl Sub for Instant {
     }
 }
 
-/// The time since the run began, as a [`Duration`]: `{:>10.3?}` gives `   4.311s`.
+/// Prints the time since the clock's start, as a [`Duration`]: `{:>10.3?}` gives `   4.311s`.
 impl fmt::Debug for Instant {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         Duration::from_nanos(self.nanos).fmt(f)

@@ -54,8 +54,8 @@ impl Timer {
     }
 
     /// Makes the timer expire after `duration` from now, and at no other time. Returns whether it
-    /// was pending: it ran, or nobody had received its expiry. Does not wait, so you may call it
-    /// under a lock.
+    /// was pending: it was running, or nobody had received its expiry yet. Does not wait, so you
+    /// may call it under a lock.
     #[track_caller]
     pub fn reset(&self, duration: Duration) -> bool {
         self.set(Some(duration))
@@ -71,7 +71,8 @@ impl Timer {
     /// waiting. Under a lock this breaks rule L4.
     #[track_caller]
     pub fn wait(&self) -> Instant {
-        // The channel is open as long as the timer exists. Only a dead thread gets an error.
+        // The channel is open as long as the timer exists. Only a thread that is being killed gets
+        // an error.
         self.receiver.recv().unwrap_or_else(|_| Instant::now())
     }
 

@@ -51,8 +51,8 @@ pub(crate) fn lab_frames(addresses: &[usize]) -> Vec<LabFrame> {
 }
 
 impl LabFrame {
-    /// The same frame with a line. A loop can be stopped at an instruction that belongs to no line.
-    /// One of the instructions just before it does.
+    /// Gives this frame a line, if it has none. A loop can be stopped at an instruction that
+    /// belongs to no line, so this takes the line of one of the instructions just before `address`.
     fn near(self, address: usize) -> LabFrame {
         const BYTES: usize = 32;
         let mut found = None;
@@ -117,7 +117,8 @@ pub(crate) fn each_symbol(address: usize, f: impl FnMut(&Symbol)) {
     }
 }
 
-/// One frame a line. Equal neighbours become one line, and a long backtrace loses its middle.
+/// Formats one frame per line. Equal neighbours become one line, and a long backtrace loses its
+/// middle.
 pub(crate) fn in_lines(frames: &[LabFrame]) -> String {
     let line = |equal: &[LabFrame]| match equal.len() {
         1 => format!("{} at {}", equal[0].name, equal[0].place),

@@ -29,16 +29,17 @@ pub enum Policy {
     BlockingOnly,
 }
 
-/// The result of a wait under a held lock (rule L4).
+/// What happens if a thread waits while it holds a lock (rule L4).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum LockWatch {
-    /// The run goes on, with one finding for each pair of places.
+    /// The run goes on, with one finding for each pair of a line that locks and a line that waits.
     Warn,
     /// The first such wait fails the run, if a handler or a call of the harness ever takes the lock.
     Strict,
 }
 
-/// Where a run is stopped. Under the virtual clock only `wall` depends on the machine.
+/// The limits at which a run is stopped. Under the virtual clock, only `stuck` and `wall` depend on
+/// the speed of the computer.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Limits {
     /// Steps of the whole run. This limit ends a livelock or a spinning thread.
@@ -50,7 +51,7 @@ pub struct Limits {
     pub live_threads: usize,
     /// If the simulating thread uses this much CPU time without a scheduling point, it counts as
     /// stuck in a loop. If it waits in the system, which uses no CPU time, it counts as stuck after
-    /// twice as long, or with the safety net after four times as long (`docs/platforms.md`).
+    /// twice as long, or with the safety net after four times as long.
     pub stuck: Duration,
     /// Wall time of the whole run. A run that exceeds it is inconclusive, not failed, because the
     /// machine may be slow.
@@ -83,14 +84,14 @@ impl Default for Limits {
 pub struct RunConfig {
     /// The clock.
     pub clock: Clock,
-    /// Under the virtual clock it decides every choice; under the real clock, only the random
+    /// Under the virtual clock the seed decides every choice; under the real clock, only the random
     /// numbers.
     pub seed: u64,
     /// Which thread runs next.
     pub policy: Policy,
-    /// The result of a wait under a held lock.
+    /// What happens if a thread waits while it holds a lock.
     pub lock_watch: LockWatch,
-    /// Where the run is stopped.
+    /// The limits at which the run is stopped.
     pub limits: Limits,
 }
 

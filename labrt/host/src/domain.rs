@@ -1,5 +1,5 @@
-//! Threads that live and die together: the threads of one machine, or the threads of a run that
-//! belong to no machine.
+//! A *domain* is a group of threads that a crash ends together: the threads of one simulated
+//! machine, or the threads of a run that belong to no machine.
 
 use std::collections::BTreeMap;
 use std::convert::Infallible;
@@ -22,16 +22,17 @@ pub(crate) struct Domain {
     /// The machine's name; `None` for the threads that belong to no machine.
     pub(crate) machine: Option<String>,
     is_crashed: AtomicBool,
-    /// Under the real clock, the threads must die. This becomes true after the hooks have run.
+    /// Under the real clock, whether the threads must unwind. This becomes true after the hooks
+    /// have run.
     is_dead: AtomicBool,
     kill_channel: KillChannel,
-    /// The threads that have not ended. Threads that have not begun count too.
+    /// The number of threads that have not ended, including those that have not begun.
     pub(crate) live: AtomicUsize,
     hooks: Mutex<Vec<Hook>>,
     /// Locked while the hooks run, so that a second caller of `crash` returns only when they are
     /// done.
     crashing: ReentrantMutex<()>,
-    /// Under the real clock, the OS threads that now carry a thread of this domain.
+    /// Under the real clock, the OS threads that now run a thread of this domain.
     carriers: Mutex<Vec<Thread>>,
     /// Under the real clock, its live threads by number. Each keeps its own report up to date.
     pub(crate) reports: Mutex<BTreeMap<u64, Arc<Mutex<ThreadReport>>>>,
@@ -44,7 +45,8 @@ pub(crate) struct Domain {
     pub(crate) stalls_longest_nanos: AtomicU64,
 }
 
-/// A channel without messages. Closing it wakes all threads that wait in a channel of crossbeam.
+/// A channel without messages. Each wait on a crossbeam channel also selects on this one, so
+/// closing it wakes all such threads of the domain.
 struct KillChannel {
     sender: Mutex<Option<Sender<Infallible>>>,
     receiver: Receiver<Infallible>,
@@ -96,7 +98,8 @@ impl Domain {
         }
     }
 
-    /// Runs the remaining hooks in order. Returns `false` if a hook called this.
+    /// Runs the remaining hooks in order. Returns `false`, and does nothing, if the caller is
+    /// itself one of the hooks.
     pub(crate) fn run_hooks(&self) -> bool {
         if self.crashing.is_owned_by_current_thread() {
             return false;
@@ -120,17 +123,18 @@ impl Domain {
         self.carriers.lock().iter().for_each(Thread::unpark);
     }
 
-    /// Closed by [`Domain::kill`].
+    /// The channel that [`Domain::kill`] closes.
     pub(crate) fn killed(&self) -> &Receiver<Infallible> {
         &self.kill_channel.receiver
     }
 
-    /// From now on, the calling OS thread carries a thread of this domain.
+    /// Registers the calling OS thread as running a thread of this domain, so that `kill` unparks
+    /// it.
     pub(crate) fn enter(&self) {
         self.carriers.lock().push(std::thread::current());
     }
 
-    /// The calling OS thread no longer carries a thread of this domain.
+    /// Undoes `enter`.
     pub(crate) fn leave(&self) {
         let this = std::thread::current().id();
         self.carriers.lock().retain(|carrier| carrier.id() != this);

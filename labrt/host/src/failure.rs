@@ -23,7 +23,7 @@ pub struct Failure {
     pub machine: Option<String>,
     /// When, since the start of the run.
     pub at: Duration,
-    /// The fact: a panic's message, the threads of a deadlock, or a limit and the value that
+    /// What happened: a panic's message, the threads of a deadlock, or a limit and the value that
     /// reached it.
     pub message: String,
     /// Every live thread at that moment, with the locks that it held and its wait. Empty if that is
@@ -64,7 +64,7 @@ pub enum FailureKind {
 }
 
 impl FailureKind {
-    /// The kind in words: the beginning of the message.
+    /// A short description of the kind. The message begins with it.
     pub fn title(self) -> &'static str {
         match self {
             Self::Panic => "a lab thread panicked",
@@ -172,7 +172,7 @@ pub enum FindingKind {
     },
 }
 
-/// The fact, without the rule.
+/// Prints what happened, without the rule ID.
 impl fmt::Display for FindingKind {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {

@@ -1,7 +1,9 @@
-//! For a host that runs code of another language on lab threads. Only works under the virtual clock.
+//! Lets a host run code of another language, such as Go, on lab threads. Only works under the
+//! virtual clock.
 //!
-//! Such a *guest* has lines and stacks of its own. [`LockCell`](crate::engine::lock::LockCell) has the
-//! operations for locks that any thread may release.
+//! Such code is a *guest*, and has source lines and stacks of its own.
+//! [`LockCell`](crate::engine::lock::LockCell) has the operations for locks that any thread may
+//! release.
 
 use std::panic::Location;
 use std::time::Duration;
@@ -13,7 +15,8 @@ use crate::engine::task::Needs;
 use crate::failure::{FailureKind, FindingKind};
 use crate::operation::Operation;
 
-/// Runs `call`, which saves, calls or sleeps for the guest's line `place`.
+/// Runs `call` on behalf of the guest's line `place`. Reports show that line for a save, an RPC or
+/// a sleep inside `call`.
 pub fn at<R>(place: Place, call: impl FnOnce() -> R) -> R {
     let set = |place| {
         if let Some(engine) = engine() {

@@ -1,4 +1,6 @@
-//! The host's view of the state that lab code keeps under its locks. Most runs have no inspector.
+//! Lets the host see the values that lab code keeps under its locks. A *state* is such a value,
+//! registered with `show_state`, and an *inspector* gets its `Debug` text. Most runs have no
+//! inspector.
 
 use std::fmt::{self, Debug, Write};
 use std::sync::atomic::AtomicUsize;
@@ -7,8 +9,8 @@ use std::sync::atomic::Ordering::Relaxed;
 use crate::Place;
 use crate::journal::Position;
 
-/// A process ends with this code if a `Debug` overflows its stack, or never returns. The run is not to
-/// blame, so its parent repeats it without an inspector.
+/// A process ends with this code if a `Debug` overflows its stack, or never returns. The run is not
+/// to blame, so the parent process repeats it without an inspector.
 pub const STUCK_IN_DEBUG: i32 = 86;
 
 /// The longest description of one state.
@@ -22,10 +24,10 @@ pub trait Inspector {
     /// Whether it needs the state at this checkpoint. If so, [`Inspector::sees`] is called next.
     fn wants(&self, checkpoint: Checkpoint) -> bool;
 
-    /// The state at that checkpoint, in the form of `Debug`.
+    /// Receives the state at that checkpoint, as `Debug` text.
     fn sees(&self, description: Result<String, Undescribed>);
 
-    /// A thread of a guest has run these lines since its last call of the lab.
+    /// Receives the lines that a thread of a guest has run since its last call of the lab.
     fn sees_lines(&self, thread: u64, lines: &[Place]);
 }
 
@@ -47,7 +49,7 @@ pub enum Access {
     Shows,
     /// It is about to run a line that may change the state.
     Writes,
-    /// It has run that line. Only a guest tells this.
+    /// It has run that line. Only a guest reports this.
     HasWritten,
     /// It releases the state's lock.
     Releases,
@@ -62,7 +64,8 @@ pub enum Undescribed {
     TooLong,
 }
 
-/// Refuses text beyond its limit, so that an endless `Debug` ends.
+/// Collects the `Debug` text of a state. It refuses text beyond `DESCRIPTION_BYTES_MAX`, so that an
+/// endless `Debug` ends.
 #[derive(Default)]
 pub(crate) struct Description {
     text: String,
@@ -101,7 +104,7 @@ impl Write for Description {
     }
 }
 
-/// Whether a run of this process is in a `Debug`. A signal handler may call this.
+/// Whether a run of this process is formatting a state right now. A signal handler may call this.
 pub(crate) fn is_describing() -> bool {
     0 < DESCRIBING.load(Relaxed)
 }

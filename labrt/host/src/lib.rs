@@ -1,4 +1,5 @@
-//! The host side of the lab runtime: it starts and controls runs.
+//! The host side of the lab runtime: it starts and controls runs. The *host* is the program around
+//! the lab code, such as the test harness. A *lab thread* is a thread of a run.
 //!
 //! The manifests of student code only name crate `labrt`. So student code can neither use this
 //! crate nor find out which clock, seed or policy it runs under.
@@ -9,12 +10,12 @@
 //! * [`event`] runs code later, [`oneshot`] passes one value, [`random`] has seeded numbers
 //! * [`Failure`] ends a run; a [`Finding`] does not
 //! * [`heap`] measures the memory that a run keeps
-//! * [`guest`] serves code of another language
+//! * [`guest`] runs code of another language, such as Go
 //!
 //! Underneath, [`dispatch`] says which clock a thread is under; [`engine`] is the virtual clock,
 //! and [`real`] the real one. `labrt` calls these two directly.
 //!
-//! The modules have three layers, and a test refuses any circle of imports:
+//! The modules have three layers, and a test refuses any import cycle:
 //! 1. plain data, such as settings, failures and reports
 //! 2. the two clocks, which do not know each other
 //! 3. [`dispatch`], and all that works under both clocks

@@ -156,9 +156,10 @@ impl Machine {
     }
 
     /// From now on, sometimes stalls a thread of the machine that holds no lock and is about to
-    /// take one, or to send on a channel. `None` ends this. Other threads run meanwhile, so when
-    /// the thread goes on, something that it read under a lock may have changed. On a real machine
-    /// this happens once in a million times. Under the real clock this does nothing.
+    /// begin, to take a lock, or to send on a channel. `None` ends this. Other threads run
+    /// meanwhile, so when the thread goes on, something that it read under a lock may have changed.
+    /// On a real machine this happens once in a million times. Under the real clock this does
+    /// nothing.
     pub fn stall(&self, stalls: Option<Stalls>) {
         let Stalls { one_in, longest } = stalls.unwrap_or_default();
         self.0.stalls_one_in.store(one_in, Relaxed);
@@ -175,8 +176,9 @@ impl Machine {
         self.0.live.load(SeqCst)
     }
 
-    /// Its lab threads that have not ended, in the order in which they were spawned. Each report has
-    /// the thread's name, where it was spawned, and where it waits. This is no scheduling point.
+    /// Its lab threads that have not ended, in the order in which they were spawned. Each report
+    /// has the thread's name, where it was spawned, and where it waits. This is not a scheduling
+    /// point.
     pub fn thread_reports(&self) -> Vec<ThreadReport> {
         match current() {
             Current::Virtual(engine) => engine.thread_reports(&self.0),

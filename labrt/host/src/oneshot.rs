@@ -9,10 +9,10 @@ use crate::dispatch::engine;
 use crate::operation::Operation;
 use crate::wait::{Waiter, is_alive, may_wait, pause};
 
-/// Gives the value. If it is dropped without one, the waiter gets `None`.
+/// The sending half of a oneshot. If it is dropped without a value, the waiter gets `None`.
 pub struct Completer<T>(Arc<Mutex<Slot<T>>>);
 
-/// Waits for the value.
+/// The receiving half of a oneshot.
 pub struct Completion<T>(Arc<Mutex<Slot<T>>>);
 
 struct Slot<T> {
@@ -54,8 +54,8 @@ impl<T> Completion<T> {
     ///
     /// The lock watch and deadlock reports show this wait as `operation` at `place`. If the
     /// caller's machine crashes during the wait, the caller unwinds here under the real clock.
-    /// Under the virtual clock it gets `None`, and runs until its next operation unwinds it. Until
-    /// then, people can still see what it prints.
+    /// Under the virtual clock it gets `None`, and runs until its next operation unwinds it.
+    /// Anything that it prints until then is still visible.
     #[inline(always)] // see `kill::die`
     pub fn wait(self, operation: Operation, place: Place) -> Option<T> {
         let is_alive = may_wait(operation, place);

@@ -23,7 +23,7 @@ pub enum Operation {
     Join,
     /// A remote procedure call.
     Rpc,
-    /// Something of the host.
+    /// A wait of the host, such as `Machine::call`.
     Host,
     /// The engine stalls the thread ([`crate::Machine::stall`]).
     Stall,
@@ -46,7 +46,7 @@ impl Operation {
         }
     }
 
-    /// The operation as a verb: "waits for a lock".
+    /// The operation as a verb: "waits for the Mutex".
     pub fn verb(self) -> &'static str {
         match self {
             Self::Lock => "waits for the Mutex",

@@ -12,11 +12,11 @@ pub struct Outcome<T> {
     pub result: Result<T, Failure>,
     /// The findings, in the order in which they first happened.
     pub findings: Vec<Finding>,
-    /// Numbers about the run.
+    /// The run's statistics.
     pub report: RunReport,
 }
 
-/// Numbers about a run.
+/// The statistics of a run.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct RunReport {
     /// The seed of the run.

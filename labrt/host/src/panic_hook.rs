@@ -1,4 +1,5 @@
-//! Gives each panic to the clock of its thread.
+//! The process's panic hook. It passes each panic of a lab thread to the engine or to the real
+//! clock.
 
 use std::panic;
 use std::sync::Once;

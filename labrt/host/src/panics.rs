@@ -16,9 +16,9 @@ pub(crate) struct PanicRecord {
     text: String,
 }
 
-/// Among the panics of one thread that may be unwinding it, the one that threw `payload`. A panic
-/// that the program caught has a record too, until the thread waits. Compares their texts, because
-/// nothing else connects the two.
+/// Finds the panic that threw `payload` among the recorded panics of one thread. A panic that the
+/// program caught has a record too, until the thread waits. Compares their texts, because nothing
+/// else connects the two.
 pub(crate) fn find(panics: Vec<PanicRecord>, payload: &(dyn Any + Send)) -> Option<PanicRecord> {
     panics.into_iter().rfind(|record| record.text == payload_text(payload))
 }
@@ -29,7 +29,7 @@ pub(crate) fn message(info: &PanicHookInfo<'_>) -> String {
     format!("{}\nat {place}", payload_text(info.payload()))
 }
 
-/// Everything there is to say about the current panic. Reading the line tables may take long.
+/// Records the current panic, with its backtrace. Reading the line tables may take long.
 pub(crate) fn record(at: Duration, info: &PanicHookInfo<'_>) -> PanicRecord {
     let backtrace = backtraces::in_lines(&backtraces::capture());
     let text = payload_text(info.payload()).to_owned();

@@ -64,7 +64,8 @@ pub fn fail(message: impl Into<String>) -> ! {
         engine.fail_and_unwind(message.into());
     }
     stop(message);
-    // A second unwinding would end the process. The run is over, so this OS thread can rest.
+    // A second unwinding would end the process. The run is over, so this OS thread can park
+    // forever.
     while std::thread::panicking() {
         std::thread::park();
     }

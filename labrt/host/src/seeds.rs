@@ -14,7 +14,8 @@ pub(crate) fn seeded(seed: u64, label: &str) -> ChaCha8Rng {
     rng
 }
 
-/// A number that no seed decides, for threads that belong to no run, or run under the real clock.
+/// A random number that does not come from a run's seed. It is for threads that belong to no run,
+/// or that run under the real clock.
 pub fn unseeded() -> u64 {
     use std::hash::{BuildHasher, RandomState};
     RandomState::new().hash_one(0)

@@ -24,7 +24,8 @@ pub struct JoinHandle<T> {
     result: Arc<Mutex<Option<T>>>,
 }
 
-/// A thread of unknown type. So the code that starts and ends threads is compiled only once.
+/// A thread without its result type, so that the code that starts and ends threads is compiled only
+/// once.
 enum Thread {
     Outside(std::thread::JoinHandle<()>),
     Real(Completion<std::thread::Result<()>>),
@@ -75,7 +76,8 @@ pub(crate) fn spawn_on<T: Send + 'static>(
 
 type Body = Box<dyn FnOnce() + Send>;
 
-/// A body without a result, and the place where it keeps the result.
+/// Wraps `body` in a closure that returns nothing. Returns that closure, and the slot in which it
+/// stores the result.
 pub(crate) fn keeping_result<T: Send + 'static>(
     body: impl FnOnce() -> T + Send + 'static,
 ) -> (Body, Arc<Mutex<Option<T>>>) {
@@ -84,7 +86,8 @@ pub(crate) fn keeping_result<T: Send + 'static>(
     (Box::new(move || keep(body(), slot)), result)
 }
 
-/// Compiled once for each type of result, not for each thread.
+/// Stores a thread's result. Not inlined, so that it is compiled once for each type of result, and
+/// not for each closure.
 #[inline(never)]
 fn keep<T>(value: T, slot: Arc<Mutex<Option<T>>>) {
     // Nobody gets the result of a killed thread.

@@ -33,8 +33,8 @@ pub struct WaitReport {
     pub place: Place,
     /// When the wait began, since the start of the run.
     pub since: Duration,
-    /// Which thread must act first, in words: the holder of the lock, a writer that waits for it, or
-    /// the thread that is joined.
+    /// A description of the thread that must act first: the holder of the lock, a writer that waits
+    /// for it, or the thread that is joined.
     pub needs: Option<String>,
     /// The numbers of these threads.
     pub needs_threads: Vec<u64>,
@@ -54,7 +54,7 @@ pub(crate) fn place_name(place: Place) -> String {
     format!("{file}:{}", place.line())
 }
 
-/// The words after the name of a thread, if it has a machine.
+/// The text ` of machine 'NAME'`, which follows the name of a thread. Empty without a machine.
 pub(crate) fn of_machine(machine: &Option<String>) -> String {
     machine.as_ref().map_or(String::new(), |machine| format!(" of machine '{machine}'"))
 }

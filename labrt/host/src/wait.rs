@@ -72,7 +72,7 @@ enum WaiterKind {
 
 struct ParkedThread {
     thread: Thread,
-    /// Somebody has woken it, or it no longer waits.
+    /// Whether the wait is over: somebody has woken the thread, or it no longer waits.
     is_over: AtomicBool,
 }
 
@@ -116,7 +116,7 @@ impl Waiter {
     ///
     /// Reports show this wait as `operation` at `place`. The wait unwinds the thread if its machine
     /// crashes or its run ends. If the thread is already unwinding, the wait times out instead. A
-    /// sender that waits until somebody receives names the `receivers`.
+    /// blocked sender passes the channel's `receivers`, for deadlock detection.
     #[inline(always)] // see `kill::die`
     pub fn wait(
         &self,
@@ -166,8 +166,8 @@ impl ParkedThread {
             Current::Real(thread) => Some(thread),
             _ => None,
         };
-        // This also happens when a crash unwinds the thread. Then `wake` returns `false`, and its
-        // caller wakes another thread.
+        // Mark the wait as over even if a crash unwinds the thread. Then `wake` returns `false`,
+        // and its caller wakes another thread.
         let _over = scopeguard::guard((), |()| self.is_over.store(true, Ordering::Release));
         let _waiting = thread.map(|thread| thread.show_wait(operation, place));
         loop {
@@ -291,7 +291,7 @@ pub fn pause(deadline: Option<u64>) {
     }
 }
 
-/// A place where a thread may be stalled ([`crate::Machine::stall`]).
+/// May stall the calling thread at `place` ([`crate::Machine::stall`]).
 pub fn stall(place: Place) {
     if let Some(engine) = engine() {
         engine.stall(place);
@@ -307,7 +307,7 @@ pub fn check() {
 }
 
 /// Whether the caller's operations may have an effect. `false` if it is being ended, because its
-/// machine has crashed or its run is over. `true` outside a run. This is no scheduling point.
+/// machine has crashed or its run is over. `true` outside a run. This is not a scheduling point.
 pub fn is_alive() -> bool {
     match current() {
         Current::Outside => true,
@@ -316,7 +316,8 @@ pub fn is_alive() -> bool {
     }
 }
 
-/// Tells the watchdog that a long computation of the harness goes on. This is no scheduling point.
+/// Tells the watchdog that a long computation of the harness goes on. This is not a scheduling
+/// point.
 pub fn report_progress() {
     if let Current::Virtual(engine) = current() {
         engine.pulse.beat();

@@ -12,7 +12,7 @@ pub use crate::journal::{Action, Journal, JournalEntry, Position};
 
 pub use crate::thread_report::{ThreadReport, WaitReport};
 
-/// Stands for the rest of a value that cannot describe itself.
+/// Replaces the rest of a value whose formatting waits or panics.
 const UNFINISHED: &str = "<it waits or panics here>";
 
 /// Gets the name and the text of each variable that lab code shows under the real clock.
@@ -21,7 +21,7 @@ type Viewer = Box<dyn Fn(&'static str, String) + Send + Sync>;
 static VIEWER: OnceLock<(usize, Viewer)> = OnceLock::new();
 
 /// From now on, calls `hook` after each turn of a lab thread, with the name of the thread's
-/// machine. Only works under the virtual clock. Without a hook a turn costs no more than before.
+/// machine. Only works under the virtual clock. A run without a hook pays nothing for this.
 ///
 /// The hook must not call into the run. When it runs, the turn is over, and nothing else has
 /// happened since.
@@ -47,8 +47,8 @@ pub fn inspect(inspector: impl Inspector + 'static) {
     }
 }
 
-/// Shows a value to the inspector, if the run has one. `read` takes a lock of `owner` without a wait,
-/// and lends its value.
+/// Shows a value to the inspector, if the run has one. `read` must take a lock of `owner` without
+/// waiting, and pass the locked value to its callback.
 pub fn show_state<S: 'static, T: fmt::Debug + 'static>(
     owner: &Arc<S>,
     read: impl Fn(&S, &mut dyn FnMut(&T)) + 'static,
@@ -114,7 +114,8 @@ pub fn variable(name: &'static str, value: &dyn fmt::Debug, place: Place) {
     }
 }
 
-/// Refuses all text after its beginning, so a long value costs no more time than a short one.
+/// A writer that accepts only the first characters of a text, so a long value costs no more time
+/// than a short one.
 struct Beginning {
     text: String,
     chars_left: usize,
@@ -130,7 +131,8 @@ impl fmt::Write for Beginning {
     }
 }
 
-/// A watched expression without its first `variable.`, unless only a call of a method would be left.
+/// The name of a `watch!` expression in the picture: the expression without its first `variable.`,
+/// unless only a method call would be left.
 pub fn name_of_row(expression: &str) -> &str {
     let is_name = |text: &str| text.chars().all(|it| it.is_alphanumeric() || it == '_');
     match expression.split_once('.') {

@@ -1,4 +1,4 @@
-//! Neither the files of this crate nor its top-level modules import each other in a circle.
+//! Neither the files of this crate nor its top-level modules import each other in a cycle.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;

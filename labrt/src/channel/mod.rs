@@ -57,13 +57,14 @@ pub fn bounded<T>(capacity: usize) -> (Sender<T>, Receiver<T>) {
     (Sender(Sending::Queue(channel.clone())), Receiver(Receiving::Queue(channel)))
 }
 
-/// This timeout as a `Timeout`. If it is too long for a `u64`, there is no deadline.
+/// Turns a duration from now into a `Timeout`. If it is too long for a `u64`, there is no deadline.
 fn timeout_after(timeout: Duration) -> Timeout {
     labrt_host::moment_after(timeout).map_or(Timeout::Never, Timeout::Until)
 }
 
-/// A scheduling point before a receive or a select. Returns whether the caller is alive. If not,
-/// and if it was ready to wait, it has paused.
+/// The scheduling point before a receive or a select. Returns `false` if the calling thread is
+/// dead, that is, being unwound after a crash or at the end of the run. A dead thread that would
+/// have waited calls `pause` first.
 fn begin_receive(timeout: Timeout, place: Place) -> bool {
     if timeout == Timeout::Zero {
         return point(place);

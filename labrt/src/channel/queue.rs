@@ -1,4 +1,8 @@
 //! The channel of the virtual clock: its messages, and the threads that wait at either end.
+//!
+//! Each send adds an *offer* to the queue. If there is no room for it, the sender waits, and
+//! withdraws the offer if the send fails. A thread is *dead* while a crash or the end of the run
+//! unwinds it.
 
 use std::collections::VecDeque;
 use std::sync::atomic::Ordering::SeqCst;
@@ -12,8 +16,8 @@ use scopeguard::{ScopeGuard, guard};
 
 /// A channel. All its senders and receivers share it.
 pub(super) struct Channel<T> {
-    /// This many offers are in the buffer, and their senders need not wait. With 0, a send waits
-    /// for a receiver.
+    /// The size of the buffer: the senders of the first `capacity` offers need not wait. With 0, a
+    /// send waits for a receiver.
     capacity: usize,
     pub(super) receivers: Receivers,
     pub(super) queue: Mutex<Queue<T>>,
@@ -23,10 +27,11 @@ pub(super) struct Queue<T> {
     pub(super) senders: usize,
     /// First the messages in the buffer, then the messages that wait for room.
     offers: VecDeque<Offer<T>>,
+    /// How many offers were made so far. It gives each offer its number.
     offered: u64,
     receiving: WaitQueue,
-    /// Threads in a `Select`. They only look, so a message wakes all of them, and none counts as a
-    /// receiver.
+    /// Threads in a `Select`. They only check for messages, so a send wakes all of them, and none
+    /// counts as a receiver.
     selecting: WaitQueue,
 }
 
@@ -92,6 +97,7 @@ impl<T> Channel<T> {
         drop(queue);
         let Some(sender) = sender else { return Ok(()) };
 
+        // If this thread is killed in the wait, its offer must not stay in the queue.
         let withdraw = guard((), |()| {
             let withdrawn = self.queue.lock().withdraw(number);
             drop(withdrawn);
@@ -125,7 +131,7 @@ impl<T> Channel<T> {
             }
             let waiter = queue.receiving.enter();
             drop(queue);
-            // If this thread was woken and cannot act, it wakes the next one.
+            // If this thread is woken for a message and then killed, it wakes the next receiver.
             let pass_on = guard((), |()| {
                 let mut queue = self.queue.lock();
                 if !queue.offers.is_empty() {
@@ -140,7 +146,8 @@ impl<T> Channel<T> {
         }
     }
 
-    /// Adds a message to an unbounded channel. This is no scheduling point, so an event may call it.
+    /// Adds a message to an unbounded channel. This is not a scheduling point, so a timer event may
+    /// call it.
     pub(super) fn push(&self, value: T) {
         let mut queue = self.queue.lock();
         queue.offered += 1;
@@ -150,7 +157,7 @@ impl<T> Channel<T> {
         queue.selecting.wake_all();
     }
 
-    /// Takes a message, if there is one. This is no scheduling point.
+    /// Takes a message, if there is one. This is not a scheduling point.
     pub(super) fn pop(&self) -> Option<T> {
         self.queue.lock().take(self.capacity)
     }
@@ -219,7 +226,7 @@ pub(super) trait Selectable {
     /// Wakes `waiter` when something changes. Returns whether a receive would return at once, with
     /// a message or with the error that all senders are gone.
     fn watch(&self, waiter: &Waiter) -> bool;
-    /// `waiter` no longer needs to be woken.
+    /// Stops waking `waiter`.
     fn forget(&self, waiter: &Waiter);
 }
 

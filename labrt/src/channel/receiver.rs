@@ -83,7 +83,7 @@ impl<T> Receiver<T> {
         self.len() == 0
     }
 
-    /// Receives a message. A dead thread receives nothing.
+    /// Receives a message. A thread that is being killed receives nothing.
     fn receive(&self, timeout: Timeout, place: Place) -> Result<T, RecvTimeoutError> {
         if !begin_receive(timeout, place) {
             return Err(match timeout {
@@ -97,7 +97,7 @@ impl<T> Receiver<T> {
         }
     }
 
-    /// Takes a message, if there is one. This is no scheduling point.
+    /// Takes a message, if there is one. This is not a scheduling point.
     pub(crate) fn pop(&self) -> Option<T> {
         match &self.0 {
             Receiving::Crossbeam(receiver) => receiver.messages().try_recv().ok(),

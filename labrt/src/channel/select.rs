@@ -12,7 +12,8 @@ use crate::time::Duration;
 
 pub use crossbeam_channel::{ReadyTimeoutError, TryReadyError};
 
-/// How often a `Select` looks at crossbeam's channels, if it also has a queue to wait for.
+/// How often a `Select` polls its crossbeam channels, if it also waits for a channel of `queue.rs`.
+/// No single wait covers both kinds.
 const LOOK_EVERY: Duration = Duration::from_millis(1);
 
 /// Waits until one of several receivers is ready, like crossbeam's `Select` with `ready`. The

@@ -53,7 +53,7 @@ impl<T> Sender<T> {
         })
     }
 
-    /// Sends a message. If the calling thread is dead, the message is dropped.
+    /// Sends a message. If the calling thread is being killed, the message is dropped.
     fn send_at(
         &self,
         message: T,
@@ -69,7 +69,7 @@ impl<T> Sender<T> {
         }
     }
 
-    /// Sends on an unbounded channel. This is no scheduling point, so an event may call it.
+    /// Sends on an unbounded channel. This is not a scheduling point, so a timer event may call it.
     pub(crate) fn push(&self, message: T) {
         match &self.0 {
             Sending::Crossbeam(sender) => drop(sender.send(message, None, Place::caller())),

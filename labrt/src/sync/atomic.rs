@@ -57,7 +57,7 @@ macro_rules! atomic {
                 )*
             }
 
-            /// Like `compare_exchange`, but under the real clock it may fail without a reason.
+            /// Like `compare_exchange`, but under the real clock it may fail spuriously.
             #[track_caller]
             pub fn compare_exchange_weak(
                 &self,
@@ -68,13 +68,15 @@ macro_rules! atomic {
             ) -> Result<$value, $value> {
                 point(Place::caller());
                 match dispatch::engine() {
-                    // The hardware may fail without a reason, and the seed cannot decide that.
+                    // The hardware's spurious failures do not follow the seed, so use the strong
+                    // form.
                     Some(_) => self.0.compare_exchange(expected, value, success, failure),
                     None => self.0.compare_exchange_weak(expected, value, success, failure),
                 }
             }
 
-            /// The value, without an operation: `&mut self` proves that no other thread can use it.
+            /// The value, without a scheduling point: `&mut self` proves that no other thread can
+            /// use it.
             pub fn get_mut(&mut self) -> &mut $value {
                 self.0.get_mut()
             }

@@ -10,7 +10,7 @@ use scopeguard::{ScopeGuard, guard as at_the_end};
 use super::mutex::MutexGuard;
 use crate::time::{Duration, Instant};
 
-/// A condition variable like parking_lot's: it never wakes without a reason, and `notify_one` and
+/// A condition variable like parking_lot's: it has no spurious wakeups, and `notify_one` and
 /// `notify_all` return how many threads they woke.
 ///
 /// Prefer [`Condvar::wait_while`]. It always checks the condition again after a wait. Under the
@@ -75,7 +75,8 @@ impl Condvar {
     /// Waits while `condition` returns `true`. Calls it with the lock held, before and after each
     /// wait.
     ///
-    /// It may be called more often than there are notifications, so it should not change anything.
+    /// `condition` may be called more often than there are notifications, so it should not change
+    /// anything.
     #[track_caller]
     pub fn wait_while<T: ?Sized>(
         &self,
@@ -110,7 +111,8 @@ impl Condvar {
     }
 
     /// Waits for a notification, or until `deadline`. Returns whether there was a notification.
-    /// Under the virtual clock, other threads call `has_come_true` meanwhile.
+    /// Under the virtual clock, other threads call `has_come_true` meanwhile, to detect a forgotten
+    /// notification.
     #[inline(always)] // see labrt-host's `kill::die`
     fn wait_at<T: ?Sized>(
         &self,
@@ -123,6 +125,7 @@ impl Condvar {
             guard.unlocked(place, |_| pause(deadline));
             return false;
         }
+        // Join the queue before the lock is released, so that no notification is missed.
         let waiter = self.0.lock().enter();
         guard.unlocked(place, |lock| {
             watch_wait(Operation::ConditionWait, place);
@@ -147,7 +150,8 @@ impl Condvar {
         })
     }
 
-    /// Whether the time is over and `condition` still returns `true`.
+    /// Waits while `condition` returns `true`, until `deadline` at the latest. Returns whether the
+    /// wait timed out with `condition` still `true`.
     fn wait_while_at<T: ?Sized>(
         &self,
         guard: &mut MutexGuard<'_, T>,

@@ -1,4 +1,7 @@
-//! The guard of both kinds of locks, and the code that takes a lock.
+//! The guard of `Mutex` and `RwLock`, and the code that takes a lock.
+//!
+//! Each lock has two parts. Under the virtual clock, a `LockCell` of the engine decides which
+//! thread gets it. A parking_lot lock, the value's own, holds the value under both clocks.
 
 use std::fmt;
 use std::ops::{Deref, DerefMut};
@@ -17,7 +20,7 @@ pub struct Guard<'a, G> {
     pub(super) real: Option<G>,
     /// Where the lock was taken, if under the virtual clock.
     virtual_place: Option<Place>,
-    /// Whether the host wants to know of each line that may change the value.
+    /// Whether the run has an inspector, which is notified of each line that may change the value.
     is_inspected: bool,
 }
 
@@ -39,7 +42,7 @@ impl<'a, G> Guard<'a, G> {
             Current::Real(thread) => thread.check(),
             Current::Outside => {}
         }
-        // Usually the lock is free, and then a second check of the machine is not necessary.
+        // Usually the lock is free. Only a thread that had to wait checks again for a crash.
         let real = try_now().unwrap_or_else(|| {
             let _waiting = match dispatch::current() {
                 Current::Real(thread) => Some(thread.show_wait(operation, place)),
@@ -75,12 +78,12 @@ impl<'a, G> Guard<'a, G> {
         Self { cell, real: Some(real), virtual_place: Some(place), is_inspected }
     }
 
-    /// The value's own lock.
+    /// The guard of the value's own lock.
     pub(super) fn real(&self) -> &G {
         self.real.as_ref().expect(WAITING)
     }
 
-    /// The same, for a borrow that the inspector need not know of.
+    /// Like `real`, but mutable. Unlike `deref_mut`, this does not notify the inspector.
     pub(super) fn real_mut(&mut self) -> &mut G {
         self.real.as_mut().expect(WAITING)
     }
@@ -117,8 +120,8 @@ impl<'a, T: ?Sized> Guard<'a, parking_lot::MutexGuard<'a, T>> {
 
 const WAITING: &str = "a guard is without its lock only inside a condition wait";
 
-/// The engine has given out a lock that is still held, by a thread outside this run or by one that
-/// will never run again.
+/// Fails the run: the engine has granted a lock, but the value's own lock is still held. Its holder
+/// is a thread outside this run, or one that will never run again.
 #[cold]
 fn held_elsewhere() -> ! {
     labrt_host::fail(

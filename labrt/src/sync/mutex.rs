@@ -26,7 +26,7 @@ pub struct Mutex<T: ?Sized> {
 pub type MutexGuard<'a, T> = Guard<'a, parking_lot::MutexGuard<'a, T>>;
 
 impl<T> Mutex<T> {
-    /// An open lock around `value`.
+    /// An unlocked mutex around `value`.
     pub const fn new(value: T) -> Self {
         Self { cell: LockCell::new(), real: parking_lot::Mutex::new(value) }
     }

@@ -8,7 +8,7 @@ use labrt_host::{Operation, Place};
 use super::guard::Guard;
 
 /// A readers-writer lock like parking_lot's. A reader waits while a writer is waiting, so a thread
-/// that reads twice can deadlock.
+/// that takes a second read lock can deadlock.
 ///
 /// ```
 /// use labrt::sync::RwLock;
@@ -29,7 +29,7 @@ pub type RwLockReadGuard<'a, T> = Guard<'a, parking_lot::RwLockReadGuard<'a, T>>
 pub type RwLockWriteGuard<'a, T> = Guard<'a, parking_lot::RwLockWriteGuard<'a, T>>;
 
 impl<T> RwLock<T> {
-    /// An open lock around `value`.
+    /// An unlocked `RwLock` around `value`.
     pub const fn new(value: T) -> Self {
         Self { cell: LockCell::new(), real: parking_lot::RwLock::new(value) }
     }

@@ -1,4 +1,4 @@
-//! A loop that polls without a sleep is named while its run goes on. Hard work is not.
+//! The engine reports a loop that polls without a sleep, but not a long computation that pauses.
 
 use labrt::sync::atomic::{AtomicBool, Ordering::SeqCst};
 use labrt::sync::{Arc, Mutex};

@@ -1,4 +1,4 @@
-//! Places as text, child processes, and short limits.
+//! Test helpers: `file:line` texts, child processes for runs that end theirs, and short limits.
 
 use std::process::{Command, Output};
 use std::time::Duration;

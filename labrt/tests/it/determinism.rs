@@ -1,6 +1,6 @@
-//! The same binary, program and seed give the same events: twice in a process, in two processes, in
-//! debug and release builds, on coroutines and on OS threads. Also tests that each policy finds the
-//! bugs that it should find.
+//! The same binary, program and seed give the same events: twice in a process, in two processes,
+//! and in debug and release builds. The tests also run several simulations at once. They check that
+//! each policy finds the bugs that it should find.
 
 use std::process::Command;
 use std::sync::atomic::Ordering::SeqCst;

@@ -1,4 +1,4 @@
-//! Tests of the hooks for code of another language: its places, and its locks without guards.
+//! Tests of the support for guest code, such as Go: its source lines, and its locks without guards.
 
 use std::panic::Location;
 use std::sync::Arc;

@@ -1,4 +1,4 @@
-//! A hook that runs after each turn.
+//! `watch::after_turns`: a hook that runs each time a lab thread returns to the scheduler.
 
 use std::cell::RefCell;
 use std::rc::Rc;

@@ -1,5 +1,5 @@
-//! The beginner's mistakes without the safety net, as on macOS and Windows. Each test runs its program
-//! in a child, in which the net is switched off.
+//! Typical beginners' bugs without the safety net, as on macOS and Windows. Each test runs its
+//! program in a child process, in which the net is switched off.
 
 use std::collections::HashMap;
 use std::hint::black_box;

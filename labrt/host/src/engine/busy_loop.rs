@@ -1,22 +1,24 @@
-//! Names a loop that polls without a sleep, while the run goes on.
+//! Detects a loop that polls without a sleep, and prints its line while the run goes on.
 //!
 //! Such a loop may be correct, so the run does not fail. But it makes the run so slow that a user
-//! or the grader often ends the process before the limit of steps can name the line.
+//! or the grader often ends the process before the step limit is reached and reports the line.
 
 use std::io::{self, Write};
 
 use super::own_work::framework;
 use crate::Place;
 
-/// A run is busy if it takes this many steps without a pause, in which all its threads wait.
+/// A run is busy if it takes this many steps without a pause. A pause is a time in which all its
+/// threads wait.
 const BUSY_STEPS: u64 = 2_000_000;
 
-/// Other threads take steps too, so a place must be seen this often in a busy run.
+/// A line counts as a busy loop when this many samples of a busy run have hit it. One is not
+/// enough, because other threads take steps too.
 const SIGHTINGS: usize = 32;
 
 #[derive(Default)]
 pub(crate) struct BusyWatch {
-    /// The step before the last pause.
+    /// The number of steps at the last pause.
     busy_since: u64,
     samples: Vec<Place>,
     has_found: bool,
@@ -39,7 +41,7 @@ impl BusyWatch {
     }
 }
 
-/// Prints the notice. `lab_record::busy_loop_notice` finds it by its first words.
+/// Prints the notice about a busy loop. `lab_record::busy_loop_notice` finds it by its first words.
 pub(crate) fn tell(thread: &str, place: Place) {
     let notice = format!(
         "labrt: no pause in {BUSY_STEPS} steps; thread '{thread}' is at {place}: \

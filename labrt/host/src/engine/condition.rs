@@ -1,10 +1,10 @@
-//! Forgotten notifications (rules S2, C4).
+//! Detects forgotten notifications of a `Condvar`, or lost wakeups (rules S2, C4).
 //!
 //! The engine can check the condition of a `wait_while`. Each thread that releases the lock checks
 //! it in place of the waiting thread. If the condition has come true, stays true, and nobody
 //! notifies the waiting thread within a second, the engine records a finding. The thread keeps
-//! waiting: the check changes nothing. A plain `wait` has no condition to check. If the run ends
-//! badly, the report shows its thread.
+//! waiting: the check changes nothing. A plain `wait` has no condition to check. If the run fails,
+//! the report shows the waiting thread.
 
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::time::Duration;
@@ -64,8 +64,9 @@ impl LockCell {
 }
 
 impl Engine {
-    /// Runs a check of the program's own code. No operation in it is a scheduling point, and if one
-    /// would have to wait, the answer is `false`.
+    /// Runs lab code, such as a wait's condition or a `Debug`, without changing the run: no
+    /// operation in `f` is a scheduling point. Returns the result of `f`, or `false` if it panics
+    /// or would have to wait.
     pub(crate) fn undisturbed(&self, f: impl FnOnce() -> bool) -> bool {
         let (was_undisturbed, had_attention) = self.with(|s| {
             let before = (s.undisturbed, s.attention);
@@ -83,6 +84,8 @@ impl Engine {
 }
 
 impl State {
+    /// Records the result of one check. If the condition has just come true, this arms a timer that
+    /// checks for a notification.
     fn note_condition(&mut self, wait: TaskWait, is_true: bool, release: Release) {
         let Some(waits) = &mut self.tasks[wait.task as usize].wait else { return };
         if !is_true {
@@ -93,7 +96,8 @@ impl State {
         }
     }
 
-    /// The condition of this wait came true a second ago.
+    /// Records a finding if the task still waits, although its condition has been true for a
+    /// second.
     pub(super) fn look_for_a_notification(&mut self, wait: TaskWait) {
         if !self.still_waits(wait) {
             return;

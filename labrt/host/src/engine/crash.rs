@@ -32,7 +32,8 @@ impl Engine {
     pub(crate) fn crash(&self, machine: &Arc<Domain>, place: Place) {
         if self.with(|s| !s.ending && s.condemn(machine.clone()) && s.running != NOBODY) {
             self.with(|s| s.tasks[s.running as usize].place = place);
-            // The loop carries out the crash. Then this task goes on, before any other.
+            // Return to the scheduler loop, which carries out the crash before it chooses the next
+            // task.
             self.point(place);
         }
     }
@@ -54,7 +55,8 @@ impl Engine {
         self.spawn(domain, Some("discard".into()), place, body);
     }
 
-    /// The loop's part of a crash: runs the hooks first, then unwinds the threads.
+    /// Carries out the pending crashes, from the scheduler loop: runs each machine's hooks, and
+    /// then unwinds its threads.
     pub(crate) fn carry_out_crashes(&self) {
         while let Some(machine) = self.with(|s| s.crashes.pop()) {
             if self.with(|s| s.ending) {
@@ -76,7 +78,8 @@ impl Engine {
 }
 
 impl State {
-    /// Asks the loop to carry out a crash of the machine. Returns `false` if it has crashed before.
+    /// Asks the scheduler loop to carry out a crash of the machine. Returns `false` if it has
+    /// crashed before.
     pub(crate) fn condemn(&mut self, machine: Arc<Domain>) -> bool {
         let is_new = machine.begin_crash();
         if is_new {

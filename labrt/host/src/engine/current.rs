@@ -5,7 +5,8 @@ use std::cell::Cell;
 use super::state::Engine;
 
 thread_local! {
-    /// [`enter`] sets this, and it is restored before the reference in it ends.
+    /// [`enter`] sets this. The reference is not really `'static`: the guard removes it before the
+    /// engine is dropped.
     static CURRENT: Cell<Option<&'static Engine>> = const { Cell::new(None) };
 }
 

@@ -1,5 +1,9 @@
 //! Finds deadlocks: cycles of threads that wait for each other. Also records each wait of a thread
 //! that holds a lock (rule L4).
+//!
+//! A cycle is only *likely* if a thread outside it might still break it, by receiving from a
+//! channel or by releasing a lock without a guard. Such a cycle must last a second before it fails
+//! the run.
 
 use std::time::Duration;
 
@@ -67,7 +71,8 @@ impl State {
         }
     }
 
-    /// A second thread wants the lock that only the thread `first` has taken so far.
+    /// Marks a lock as shared, because a second thread wants it. So far only the thread `first` has
+    /// taken it. That thread's earlier waits under the lock no longer count as harmless.
     #[cold]
     pub(super) fn note_shared_lock(&mut self, address: usize, first: u64, holders: &[u32]) {
         for holder in holders {
@@ -80,9 +85,9 @@ impl State {
         }
     }
 
-    /// With the strict watch: a thread that somebody outside the machine waits for has taken a lock.
-    /// Only a wait under such a lock is a bug. For example, threads that share a receiver may
-    /// wait under the lock around it.
+    /// Under `LockWatch::Strict`, notes that a handler or a call of the harness has taken this
+    /// lock, and fails the run if a thread has already waited under it. Only a wait under such a
+    /// lock is a bug. For example, threads that share a receiver may wait under the lock around it.
     #[cold]
     pub(super) fn note_served_lock(&mut self, address: usize) {
         let lock = (self.tasks[self.running as usize].domain.id, address);
@@ -96,11 +101,12 @@ impl State {
         }
     }
 
-    /// `from` has begun to wait: looks for a cycle that this wait closes.
+    /// Looks for a cycle through the task `from`, which has just begun to wait. A definite cycle
+    /// fails the run, and a likely one is checked again later.
     pub(crate) fn look_for_a_cycle(&mut self, from: u32) {
         let Some(cycle) = self.find_cycle(from) else { return };
         let mut waits = cycle.iter().filter_map(|task| self.tasks[*task as usize].wait);
-        // With guards, only a wait for a receiver may end through a task outside the cycle.
+        // If all locks have guards, a task outside the cycle can only end a wait for a receiver.
         if self.unlocker != Unlocker::Holder
             || waits.any(|wait| matches!(wait.needs, Needs::Receiver(_)))
         {
@@ -112,8 +118,8 @@ impl State {
         }
     }
 
-    /// A likely cycle formed a while ago. If it still exists, and no other task can end it, it is a
-    /// deadlock.
+    /// Checks a likely cycle again. If it still exists, and no other task can end it, the run fails
+    /// with a deadlock.
     pub(crate) fn confirm_cycle(&mut self, waiter: TaskWait) {
         if !self.still_waits(waiter) {
             return;
@@ -181,7 +187,8 @@ impl State {
         self.closes(from, &mut path, &mut seen).then_some(path)
     }
 
-    /// Continues `path`, which ends with `last`. Returns whether it leads back to its first task.
+    /// Extends `path`, which ends with `last`, by a depth-first search. Returns whether it leads
+    /// back to its first task.
     fn closes(&self, last: u32, path: &mut Tasks, seen: &mut Tasks) -> bool {
         let task = &self.tasks[last as usize];
         // A wait with a deadline always ends.

@@ -1,4 +1,5 @@
-//! Locks without guards: a thread may end while it holds one, and another thread may release it.
+//! Locks without guards, such as Go's `sync.Mutex`: a thread may end while it holds one, and
+//! another thread may release it.
 
 use super::current;
 use super::lock_cell::{LockCell, LockState};
@@ -9,14 +10,14 @@ use crate::Place;
 use crate::operation::Operation;
 
 impl LockCell {
-    /// An open lock for [`LockCell::unlock`].
+    /// Creates an unlocked lock that any thread may release with [`LockCell::unlock`].
     pub fn without_guards(engine: &Engine) -> Self {
         engine.with(|s| s.unlocker = s.unlocker.max(Unlocker::HolderSoFar));
         Self::new()
     }
 
-    /// Releases the lock, whichever thread has taken it for `operation`. Returns `false` if none has.
-    /// This is no scheduling point.
+    /// Releases the lock, whichever thread has taken it for `operation`. Returns `false` if none
+    /// has. This is not a scheduling point.
     pub fn unlock(&self, engine: &Engine, operation: Operation) -> bool {
         let is_held = self.with(engine, |lock| {
             engine.with(|s| {
@@ -37,7 +38,8 @@ impl LockCell {
         is_held
     }
 
-    /// The calling thread is about to end. If it holds the lock, a stand-in with its name keeps it.
+    /// Keeps the lock held after the calling thread ends. If that thread holds it, a stand-in task
+    /// with the same name takes it over, and waits until another thread releases it.
     pub fn outlive_caller(&self, engine: &Engine) {
         let holding = engine.with(|s| {
             let task = &s.tasks[s.running as usize];
@@ -51,7 +53,8 @@ impl LockCell {
         }
     }
 
-    /// The next thread that wants this lock counts as its first user, unless it is shared already.
+    /// Forgets which thread has used this lock, unless it is held or already shared. The next
+    /// thread then counts as its first user, so a series of threads can stand for one goroutine.
     pub fn forget_user(&self, engine: &Engine) {
         self.with(engine, |lock| {
             if !lock.is_shared && lock.holder == NOBODY {
@@ -60,6 +63,8 @@ impl LockCell {
         });
     }
 
+    /// Moves the lock from `holder` to the running task, which is about to release it. If `holder`
+    /// is a stand-in, this wakes it, so that it ends.
     fn take_from(&self, lock: &mut LockState, s: &mut State, holder: u32) {
         s.unlocker = Unlocker::Anybody;
         self.pass(lock, s, holder, s.running);
@@ -79,6 +84,7 @@ impl LockCell {
     }
 }
 
+/// The body of the stand-in task of `LockCell::outlive_caller`.
 fn keep_lock(taken_at: Place) {
     let engine = current::get().expect("only an engine enters a task");
     if engine.with(|s| !s.tasks[s.running as usize].held.is_empty()) {

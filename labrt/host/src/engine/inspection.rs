@@ -1,4 +1,5 @@
-//! Describes the states of a run for its inspector. That takes no step, so the run stays the same.
+//! Describes the values that lab code has registered with `show_state`, here called *states*, for
+//! the run's inspector. That takes no step, so the run stays the same.
 
 use std::fmt::Debug;
 use std::rc::Rc;
@@ -22,7 +23,8 @@ impl Engine {
         self.inspector.get_or_init(|| inspector);
     }
 
-    /// `read` takes a lock of `owner` without a wait, and lends its value.
+    /// Registers a state, and gives the inspector its first checkpoint. `read` must take a lock of
+    /// `owner` without waiting, and pass the locked value to its callback.
     pub(crate) fn show_state<S: 'static, T: Debug + 'static>(
         &self,
         owner: &Arc<S>,
@@ -55,7 +57,7 @@ impl Engine {
         self.checkpoint(state.number, Access::Shows, place, &state.describe);
     }
 
-    /// The number for a new state.
+    /// Assigns the next number to a new state.
     pub fn number_state(&self) -> usize {
         self.with(|s| {
             s.state_count += 1;
@@ -63,7 +65,8 @@ impl Engine {
         })
     }
 
-    /// The line `place` is about to borrow the `value` of this lock mutably.
+    /// Notifies the inspector that the line `place` is about to borrow the `value` of this lock
+    /// mutably.
     #[cold]
     pub fn before_write<T: ?Sized>(&self, lock: &LockCell, value: &T, place: Place) {
         let Some(state) = self.state_under(lock) else { return };
@@ -77,7 +80,8 @@ impl Engine {
         self.checkpoint(state.number, Access::Writes, place, &describe);
     }
 
-    /// The running thread has released this lock, which it had taken at `place`.
+    /// Notifies the inspector that the running thread has released this lock, which it had taken at
+    /// `place`.
     #[cold]
     pub(super) fn after_release(&self, lock: &LockCell, place: Place) {
         if let Some(state) = self.state_under(lock) {
@@ -103,8 +107,8 @@ impl Engine {
         self.tell_state(description.finish());
     }
 
-    /// Tells the inspector that the running thread uses a state. If it wants to see that,
-    /// [`Engine::tell_state`] must follow.
+    /// Tells the inspector that the running thread uses a state. Returns whether the inspector
+    /// wants a description; then [`Engine::tell_state`] must follow.
     pub fn wants_state(&self, state: usize, access: Access, place: Place) -> bool {
         let Some(inspector) = self.inspector.get() else { return false };
         let Some(position) = self.with(|s| s.position()) else { return false };
@@ -132,7 +136,7 @@ impl Engine {
             if s.undisturbed || s.ending {
                 return None;
             }
-            // After the end of its owner, another lock may have the same address.
+            // After the owner was dropped, another lock may have the same address.
             s.shown_states.get(&lock.address()).filter(|it| 0 < it.owner.strong_count()).cloned()
         })
     }

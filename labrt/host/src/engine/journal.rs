@@ -20,7 +20,8 @@ impl State {
         self.tasks.get(self.running as usize).map(Task::position)
     }
 
-    /// Adds an action of the running task. Threads that are only being ended leave no entries.
+    /// Adds an entry to the journal, if there is one. Killed threads and code inside
+    /// `Engine::undisturbed` leave no entries.
     #[cold]
     pub(crate) fn write(&self, by: Option<Position>, action: Action) {
         if let Some(journal) = &self.journal

@@ -16,10 +16,12 @@ use crate::domain::Domain;
 use crate::place::{Place, SourceLine};
 use crate::thread_report::place_name;
 
-/// Only the OS thread of the run writes it. Its parts fit together while that thread stands still.
+/// The latest step of a run. Only the OS thread of the run writes it, so its fields are consistent
+/// with each other while that thread is stuck.
 pub(crate) struct LastStep {
     running: AtomicU32,
-    /// At most one of these two is not null.
+    /// The place of the step, in Rust code (`location`) or in a guest (`line`). At most one of the
+    /// two is not null.
     location: AtomicPtr<Location<'static>>,
     line: AtomicPtr<SourceLine>,
     nanos: AtomicU64,
@@ -27,7 +29,7 @@ pub(crate) struct LastStep {
     tasks: Mutex<Vec<(Name, Arc<Domain>, Place)>>,
 }
 
-/// The lab thread that has the turn.
+/// The lab thread that is running.
 pub(crate) struct Running {
     pub(crate) name: String,
     pub(crate) machine: Option<String>,
@@ -47,7 +49,7 @@ impl LastStep {
         }
     }
 
-    /// A new task has this index, which is either a used one or the next one.
+    /// Records a new task. Its `index` is either a reused one or the next one.
     pub(crate) fn note_task(&self, index: u32, task: &Task) {
         let identity = (task.name.clone(), task.domain.clone(), task.spawned_at);
         let mut tasks = self.tasks.lock();
@@ -68,7 +70,7 @@ impl LastStep {
         self.nanos.store(nanos, Relaxed);
     }
 
-    /// The loop has the turn again.
+    /// Records that the scheduler loop is running again, and no task is.
     pub(crate) fn note_end_of_turn(&self) {
         self.running.store(NOBODY, Relaxed);
     }

@@ -1,4 +1,5 @@
-//! The life of a task: its start, its waits, its end, and the tasks that join it.
+//! The life of a task, which is a lab thread under the virtual clock: its start, its waits, its
+//! end, and the tasks that join it.
 
 use std::collections::BTreeMap;
 use std::panic::{AssertUnwindSafe, catch_unwind};
@@ -38,7 +39,7 @@ impl Engine {
         self.with(|s| s.report.spawned += 1);
         let uid = self.with(|s| s.report.spawned);
         if self.with(|s| s.is_inert()) || domain.is_crashed() {
-            // It never runs, and no slot has its number, so its handle says that it is over.
+            // The thread never runs. No slot has its `uid`, so the handle counts as finished.
             return TaskHandle { task: 0, uid };
         }
         TaskHandle { task: self.with(|s| s.add_task(domain, name, place, body)), uid }
@@ -160,7 +161,8 @@ impl State {
     /// task.
     pub(crate) fn next_wait(&self) -> TaskWait {
         let task = self.running;
-        // A check of a condition never waits. The next wait of its thread is for something else.
+        // Undisturbed code never waits. Its key must not match the thread's next real wait, which
+        // is for something else.
         let generation =
             if self.undisturbed { NEVER } else { self.tasks[task as usize].generation + 1 };
         TaskWait { task, generation }
@@ -207,8 +209,7 @@ impl State {
         }
     }
 
-    /// The running task unwinds from here on: it was killed, or it panicked while the run was
-    /// ending.
+    /// Marks the running task as unwinding: it was killed, or it panicked while the run was ending.
     pub(crate) fn running_is_thrown(&mut self) {
         let task = &mut self.tasks[self.running as usize];
         task.killed = true;
@@ -219,7 +220,8 @@ impl State {
         self.tasks.get(self.running as usize).is_some_and(|task| task.killed)
     }
 
-    /// Whether the running code is only being ended, and must have no effect.
+    /// Whether the running code is *inert*: it only cleans up after a kill or at the end of the
+    /// run, and must have no effect.
     pub(crate) fn is_inert(&self) -> bool {
         self.ending || self.burying || self.running_is_killed()
     }

@@ -39,7 +39,7 @@ impl LockCell {
         }
     }
 
-    /// Takes the lock again after a condition wait. This is no scheduling point.
+    /// Takes the lock again after a condition wait. This is not a scheduling point.
     pub fn retake(&self, engine: &Engine, place: Place) {
         while !self.take(engine, Operation::Lock, place) {
             self.wait(engine, Operation::Lock, place);
@@ -48,7 +48,8 @@ impl LockCell {
 
     fn wait(&self, engine: &Engine, operation: Operation, place: Place) {
         self.with(engine, |lock| match operation {
-            // It gives up instead of waiting, and must not change which waiter is chosen.
+            // Undisturbed code gives up instead of waiting. It stays out of the queue, where it
+            // would change which waiter is chosen.
             _ if engine.with(|s| s.undisturbed) => {}
             Operation::Read => engine.with(|s| lock.waiting_to_read.enter(s)),
             _ => engine.with(|s| lock.waiting.enter(s)),
@@ -114,7 +115,7 @@ impl LockCell {
         })
     }
 
-    /// Releases the lock and wakes the tasks that can take it next. This is no scheduling point.
+    /// Releases the lock and wakes the tasks that can take it next. This is not a scheduling point.
     pub fn release(&self, engine: &Engine) {
         let address = self.address();
         let mut exclusive_since = None;
@@ -128,7 +129,7 @@ impl LockCell {
                 let position = held.iter().rposition(|held| held.address == address)?;
                 let locked_at = held.remove(position).place;
                 exclusive_since = was_exclusive.then_some(locked_at);
-                // If `attention` is set, the caller may be unwinding.
+                // If `attention` is set, the caller may be unwinding, so no condition is checked.
                 (!s.attention).then_some(Release { locked_at, nanos: s.now })
             });
             engine.with(|s| lock.wake(s));
@@ -157,8 +158,8 @@ impl LockState {
         }
     }
 
-    /// Wakes one task that wants the lock alone, and all that want to read. The first to run takes
-    /// it.
+    /// Wakes one task that wants exclusive access, and all that want to read. The first to run
+    /// takes it.
     fn wake(&mut self, s: &mut State) {
         // Nobody can have begun to wait while undisturbed code held the lock.
         if self.holder == NOBODY && !s.undisturbed {

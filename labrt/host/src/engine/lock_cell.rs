@@ -17,12 +17,12 @@ pub(super) static LIVE_RUNS: Mutex<Vec<u64>> = Mutex::new(Vec::new());
 /// `Lock`, `Write` or `Read`. Several tasks can hold it for
 /// `Read`.
 ///
-/// As in parking_lot, a reader waits when a writer is waiting. So a thread that reads twice can
-/// deadlock, and the engine makes such deadlocks likely enough to be found.
+/// As in parking_lot, a reader waits when a writer is waiting. So a thread that takes a second read
+/// lock can deadlock, and the engine makes such deadlocks likely enough to be found.
 ///
-/// The first run that uses the lock owns it until that run is over; then a later run finds it open.
-/// Two runs can only share a lock through a `static`. The engine ends the second run with a
-/// message, because servers that share memory don't need consensus.
+/// The first run that uses the lock owns it until that run is over; then a later run finds it
+/// unlocked. Two runs can only share a lock through a `static`. The engine ends the second run with
+/// a message, because servers that share memory don't need consensus.
 pub struct LockCell {
     owner: AtomicU64,
     state: UnsafeCell<LockState>,
@@ -35,13 +35,14 @@ unsafe impl Sync for LockCell {}
 unsafe impl Send for LockCell {}
 
 pub(crate) struct LockState {
-    /// The task that holds it alone, or `NOBODY`.
+    /// The task that holds the lock exclusively, or `NOBODY`.
     pub(super) holder: u32,
     pub(super) readers: Vec<u32>,
-    /// The number of the first thread that wanted it, and whether another one has since.
+    /// The `uid` of the first thread that wanted the lock.
     pub(super) first_user: Option<u64>,
+    /// Whether another thread has wanted the lock since.
     pub(super) is_shared: bool,
-    /// The tasks that want it alone.
+    /// The tasks that wait for exclusive access.
     pub(super) waiting: TaskQueue,
     pub(super) waiting_to_read: TaskQueue,
     /// The conditions of threads that have released this lock and wait for a notification.
@@ -73,7 +74,7 @@ impl Default for LockCell {
 }
 
 impl LockCell {
-    /// An open lock.
+    /// An unlocked lock.
     pub const fn new() -> Self {
         Self { owner: AtomicU64::new(0), state: UnsafeCell::new(empty()) }
     }
@@ -82,8 +83,8 @@ impl LockCell {
         std::ptr::from_ref(self).addr()
     }
 
-    /// Gives `f` the state, unless another run than the caller's `run` owns the lock. `f` must not
-    /// switch stacks and must not run code from outside the engine.
+    /// Gives `f` the state, unless a live run other than `run` owns the lock. `f` must not switch
+    /// stacks and must not run code from outside the engine.
     #[inline]
     pub(super) fn with_state<R>(&self, run: u64, f: impl FnOnce(&mut LockState) -> R) -> Option<R> {
         if self.owner.load(Ordering::Acquire) != run && !self.claim(run) {
@@ -100,7 +101,7 @@ impl LockCell {
         unsafe { &*self.state.get() }
     }
 
-    /// Makes `run` the owner, if the last owner is over. Returns whether it did.
+    /// Makes `run` the owner, if the previous owner's run is over. Returns whether it did.
     #[cold]
     fn claim(&self, run: u64) -> bool {
         let live = framework(|| LIVE_RUNS.lock());

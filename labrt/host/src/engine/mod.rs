@@ -1,16 +1,18 @@
 //! The virtual-time engine: the lab threads of a run take turns on one OS thread, and one seed
 //! decides which is next.
 //!
-//! A task is a lab thread. A machine is the simulated computer of one server, not the real
+//! A *task* is a lab thread. Its *turn* lasts from the moment the scheduler loop enters its stack
+//! until it leaves again. A task that can neither go on nor be unwound is *frozen*: it never runs
+//! again, and its values leak. A machine is the simulated computer of one server, not the real
 //! computer. A `Domain` is the threads of one machine, or those that belong to no machine.
 //!
 //! One step: a labrt operation calls [`Engine::point`] or [`Engine::block`], which leaves the
 //! task's stack ([`stack`]) and returns to the loop in [`turns`]. The loop fires the [`timers`]
 //! that are due, asks the [`policy`] for one of the runnable [`task`]s, and enters its stack.
 //!
-//! The records come first: [`task`], [`lock_cell`], [`timers`] and [`stack`] know nothing of the
-//! [`state`] that holds them. The other files add operations to it. The [`watchdog`] and the
-//! [`safety_net`] only watch.
+//! The plain data types are the lowest layer: [`task`], [`lock_cell`], [`timers`] and [`stack`]
+//! know nothing of the [`state`] that holds them. The other files add operations to that state. The
+//! [`watchdog`] and the [`safety_net`] only watch.
 //!
 //! Two rules keep this sound, and every file here obeys them:
 //! * Only code inside [`Engine::with`] touches the state. Its closure never switches stacks, and

@@ -11,7 +11,8 @@ use crate::failure::FailureKind;
 use crate::panics;
 
 thread_local! {
-    /// A task of this OS thread was frozen while it unwound, so std counts its panic here forever.
+    /// Whether a task of this OS thread was frozen while it unwound. std then counts its panic
+    /// forever, so `std::thread::panicking` is always true.
     static NEVER_ENDS: Cell<bool> = const { Cell::new(false) };
 }
 
@@ -20,7 +21,7 @@ pub(crate) fn is_unwinding() -> Option<bool> {
     if NEVER_ENDS.get() { None } else { Some(std::thread::panicking()) }
 }
 
-/// The running task is being frozen.
+/// Notes that the running task is about to be frozen, possibly in the middle of a panic.
 pub(crate) fn freezes() {
     if std::thread::panicking() {
         NEVER_ENDS.set(true);
@@ -57,7 +58,8 @@ impl Engine {
         });
     }
 
-    /// The running task has ended because of a panic with this payload.
+    /// Fails the run, because a panic with this payload has ended the running task. A task that was
+    /// being killed anyway does not count.
     pub(crate) fn ended_by_panic(&self, payload: &(dyn Any + Send)) {
         let thrown = self.with(|s| std::mem::take(&mut s.tasks[s.running as usize].panics));
         if self.with(|s| s.is_inert()) {
@@ -70,7 +72,8 @@ impl Engine {
         self.with(|s| s.fail(FailureKind::Panic, message, backtrace));
     }
 
-    /// The running task cannot go on: a panic unwinds it, and it would have to wait.
+    /// Fails the run with the running task's latest panic, if there is one. The task would have to
+    /// wait while that panic unwinds it, so it never reaches `ended_by_panic`.
     pub(crate) fn stopped_in_panic(&self) {
         let record =
             self.with(|s| s.tasks.get_mut(s.running as usize).and_then(|task| task.panics.pop()));

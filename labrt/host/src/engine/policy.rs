@@ -9,15 +9,17 @@ use rand::rngs::ChaCha8Rng;
 
 use crate::config::Policy;
 
-/// If a task takes this many points in a row while others could run, it spins, and must give way.
+/// If a task passes this many scheduling points in a row while others could run, it spins, and must
+/// give way.
 const SPIN_POINTS: u64 = 10_000;
 
-/// A number below `count`, which must not be zero.
+/// A random number below `count`, which must not be zero.
 pub(crate) fn below(rng: &mut ChaCha8Rng, count: usize) -> usize {
     // Multiply-shift: the bias is below count / 2^32.
     ((u64::from(rng.next_u32()) * count as u64) >> 32) as usize
 }
 
+/// Decides at which scheduling points the running task is preempted.
 pub(crate) struct Interruptions {
     /// One operation in `one_in` is an interruption; 0 means none is.
     one_in: u32,
@@ -40,8 +42,8 @@ impl Interruptions {
         Self { one_in, last: u32::MAX, points_in_a_row: 0 }
     }
 
-    /// Whether the running task is only left where it waits. Then, if it left its stack only to let
-    /// timers fire, it goes on before all others.
+    /// Whether the policy switches tasks only where they wait. Then a task that left its stack only
+    /// to let timers fire goes on before all others.
     pub(crate) fn are_none(&self) -> bool {
         self.one_in == 0
     }

@@ -5,7 +5,7 @@ use std::sync::atomic::{AtomicBool, AtomicU64};
 
 use super::own_work::framework;
 
-/// A number that changes at each beat. Only the OS thread of its run changes it.
+/// A counter that rises while the run makes progress. Only the OS thread of its run changes it.
 #[derive(Default)]
 pub(crate) struct Pulse {
     count: AtomicU64,
@@ -13,7 +13,7 @@ pub(crate) struct Pulse {
 }
 
 impl Pulse {
-    /// The run takes a step, or one of its threads is being unwound.
+    /// Signals progress: the run takes a step, or one of its threads is being unwound.
     #[inline(always)]
     pub(crate) fn beat(&self) {
         self.count.store(self.count() + 1, Relaxed);

@@ -1,4 +1,5 @@
-//! The tasks that receive from a channel.
+//! Tracks which tasks receive from a channel, so that deadlock detection knows which task a blocked
+//! send waits for.
 
 use std::sync::atomic::{AtomicU64, AtomicUsize, Ordering::Relaxed};
 
@@ -8,7 +9,8 @@ use std::sync::atomic::{AtomicU64, AtomicUsize, Ordering::Relaxed};
 pub struct Receivers {
     /// How many receivers the channel has.
     pub count: AtomicUsize,
-    /// The only task that has received: the low 32 bits of its number, then its slot.
+    /// The only task that has received: the low 32 bits of its `uid` in the upper half, and its
+    /// slot in the lower half. Otherwise `NOBODY_YET` or `SEVERAL`.
     only: AtomicU64,
 }
 
@@ -22,7 +24,7 @@ impl Default for Receivers {
 }
 
 impl Receivers {
-    /// The task with this number and slot receives.
+    /// Notes that the task with this `uid` and slot receives.
     pub(super) fn note(&self, uid: u64, slot: u32) {
         let caller = uid << 32 | u64::from(slot);
         let before = self.only.load(Relaxed);
@@ -31,7 +33,7 @@ impl Receivers {
         }
     }
 
-    /// The slot of the only task that receives. `uid_at` gives the number of the task in a slot.
+    /// The slot of the only task that receives. `uid_at` gives the `uid` of the task in a slot.
     pub(super) fn likely_task(&self, uid_at: impl Fn(u32) -> Option<u64>) -> Option<u32> {
         let only = self.only.load(Relaxed);
         let uid = uid_at(only as u32)?;

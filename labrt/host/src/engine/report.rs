@@ -1,4 +1,4 @@
-//! Describes tasks in words: their names, what they hold, and what they wait for.
+//! Describes tasks for reports: their names, what they hold, and what they wait for.
 
 use std::time::Duration;
 

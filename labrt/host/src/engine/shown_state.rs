@@ -1,4 +1,5 @@
-//! The record of a state that lab code has made visible. [`super::inspection`] has the operations.
+//! The record of a value that lab code has registered with `show_state`. [`super::inspection`] has
+//! the operations.
 
 use std::any::Any;
 use std::fmt::Debug;
@@ -9,7 +10,8 @@ use crate::inspection::Description;
 /// A value under a lock.
 pub(crate) struct ShownState {
     pub(super) number: usize,
-    /// Has the lock. A strong reference would delay its destructor, and so change the run.
+    /// The object that contains the lock. A strong reference would delay its destructor, and so
+    /// change the run.
     pub(super) owner: Weak<dyn Any>,
     /// The address and the size of the value.
     pub(super) extent: (usize, usize),

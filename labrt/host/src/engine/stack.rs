@@ -47,12 +47,13 @@ impl Carrier {
         !matches!(status, CoroutineResult::Yield(TaskStatus::Suspended))
     }
 
-    /// The coroutine has ended. Returns its stack.
+    /// Returns the stack of a coroutine that has ended.
     pub(crate) fn into_stack(self) -> StackMemory {
         self.0.into_stack()
     }
 
-    /// The task will neither end nor run again. Leaks its values, but not its stack.
+    /// Discards the coroutine of a task that will neither end nor run again. This leaks the task's
+    /// values, but not its stack.
     pub(crate) fn abandon(mut self) {
         // SAFETY: nothing outside can borrow from the stack: lab threads only start with 'static
         // closures, and the engine has marked the task as over.

@@ -23,7 +23,7 @@ const UNKNOWN_ADVICE: libc::c_int = -1;
 static IDLE: Mutex<Vec<StackMemory>> = Mutex::new(Vec::new());
 const IDLE_MAX: usize = 1_024;
 
-/// Keeps a stack that nobody uses any more.
+/// Keeps an unused stack for a later run, unless `IDLE_MAX` stacks are kept already.
 pub(crate) fn keep(stack: StackMemory) {
     let mut idle = IDLE.lock();
     if idle.len() < IDLE_MAX {
@@ -98,7 +98,8 @@ impl Mapping {
         let flags = MapFlags::PRIVATE | MapFlags::STACK | MapFlags::NORESERVE;
         // SAFETY: a new mapping at a place of the system's choice takes nobody's memory.
         let start = unsafe { mm::mmap_anonymous(std::ptr::null_mut(), bytes, access, flags) }?;
-        // One huge page would cost more than a hundred stacks. A system without them refuses this.
+        // Turn huge pages off: one of them would cost more than a hundred stacks. A system without
+        // huge pages refuses this advice.
         // SAFETY: neither call changes contents.
         let checks_advice = unsafe {
             let _ = mm::madvise(start, bytes, Advice::LinuxNoHugepage);
@@ -141,7 +142,7 @@ mod tests {
         1 == unsafe { libc::write(writer.as_raw_fd(), address as *const _, 1) }
     }
 
-    /// Without one, an overflow would silently change the stack below.
+    /// Without a guard page, an overflow would silently change the stack below.
     #[test]
     fn each_stack_has_a_guard_page() {
         let mut source = StackSource::new(64 << 10);

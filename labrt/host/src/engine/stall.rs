@@ -13,8 +13,8 @@ use crate::Place;
 use crate::operation::Operation;
 
 impl Engine {
-    /// The running task is about to begin, to take a lock, or to send. This may make it wait for no
-    /// reason.
+    /// Stalls the running task at random, if its machine has stalls. It is called before a task
+    /// begins, takes a lock, or sends.
     pub(crate) fn stall(&self, place: Place) {
         if let Some(until) = self.with(State::stalled_until) {
             self.block(Operation::Stall, Needs::Anybody, place, Some(until));
@@ -22,8 +22,9 @@ impl Engine {
     }
 }
 
-/// After a stall, the thread owes time: `COST` times the length of the stall. It pays with the time
-/// that passes, also during the stall.
+/// Each stall adds `COST` times its length to the thread's debt. The debt shrinks as time passes,
+/// also during the stall. So in the long run a thread is stalled for at most `1 / COST` of the
+/// time.
 const COST: u64 = 4;
 /// A thread is not stalled while it owes more than `CREDIT` times the length of the longest stall.
 const CREDIT: u64 = 6;

@@ -44,8 +44,8 @@ pub struct Engine {
     pub(crate) pulse: Arc<Pulse>,
     /// The random numbers of lab code.
     students_rng: RefCell<ChaCha8Rng>,
-    /// Killed threads have numbers of their own, so that they don't change what the living ones
-    /// draw.
+    /// The random numbers of killed threads. They are separate, so that those threads don't change
+    /// what the living ones draw.
     dead_rng: RefCell<ChaCha8Rng>,
     pub(super) inspector: OnceCell<Box<dyn Inspector>>,
 }
@@ -55,25 +55,26 @@ pub(crate) struct State {
     pub(crate) config: RunConfig,
     /// Nanoseconds since the start of the run.
     pub(crate) now: u64,
-    /// The numbers so far, without the time.
+    /// The run's statistics so far. `elapsed` is filled in at the end.
     pub(crate) report: RunReport,
     /// The step at which the limits are checked next.
     look_at: u64,
     pub(crate) busy_watch: BusyWatch,
     began: Instant,
     pulse: Arc<Pulse>,
-    /// Only a run without the safety net needs it.
+    /// The latest step, for the watchdog. Only a run without the safety net has it.
     pub(crate) last_step: Option<Arc<LastStep>>,
     /// Index of the task whose turn it is, or `NOBODY` while the loop or an event runs.
     pub(crate) running: u32,
-    /// The next scheduling point must do more than usual: the run is ending, or the current task is
-    /// killed or panics.
+    /// Whether the next scheduling point must take its slow path: the run is ending, a crash is
+    /// pending, or the current task is killed, panics or is undisturbed.
     pub(crate) attention: bool,
-    /// The running task only checks a condition for another one ([`super::condition`]).
+    /// Whether the running code must not change the run. It checks a condition for another task
+    /// ([`super::condition`]), or formats a value for a report.
     pub(crate) undisturbed: bool,
     /// The run is over; the tasks that still run are only being unwound.
     pub(crate) ending: bool,
-    /// The loop drops the closure of a thread that was killed before it began.
+    /// Whether the loop is dropping the closure of a thread that was killed before it began.
     pub(crate) burying: bool,
     pub(crate) tasks: Vec<Task>,
     pub(crate) free_tasks: Vec<u32>,
@@ -97,8 +98,9 @@ pub(crate) struct State {
     pub(crate) live: usize,
     pub(crate) failure: Option<Failure>,
     pub(crate) findings: Vec<Finding>,
-    /// See [`State::note_served_lock`]. The locks, by machine and address, that such threads have
-    /// taken (`None`), and the first waits under others.
+    /// For the strict lock watch, by machine and address of a lock: `None` if a handler or a call
+    /// of the harness has taken it, and otherwise the first wait under it. See
+    /// [`State::note_served_lock`].
     pub(crate) watched_locks: BTreeMap<(u32, usize), Option<FindingKind>>,
     /// Called after each turn of a task, with the name of its machine.
     pub(crate) after_turns: Option<TurnHook>,
@@ -106,8 +108,8 @@ pub(crate) struct State {
     /// The states that the inspector can see, by the address of their lock.
     pub(super) shown_states: BTreeMap<usize, Rc<ShownState>>,
     pub(super) state_count: usize,
-    /// The findings about waits under locks that only one thread has taken so far: the address of each
-    /// lock, the number of that thread, and the place in `findings`.
+    /// The findings about waits under locks that only one thread has taken so far: the address of
+    /// each lock, the `uid` of that thread, and the index in `findings`.
     pub(crate) private_waits: BTreeSet<(usize, u64, usize)>,
     pub(crate) unlocker: Unlocker,
 }
@@ -115,11 +117,13 @@ pub(crate) struct State {
 /// Which threads release the locks of a run.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Unlocker {
-    /// Each lock has a guard.
+    /// Only the holder, because each lock has a guard.
     Holder,
-    /// Another thread could, so a cycle of waits counts only if it lasts.
+    /// Only the holder so far, but some locks have no guard. Another thread could release one, so a
+    /// cycle of waits counts only if it lasts.
     HolderSoFar,
-    /// Another thread has done it. So the holder of a lock is not known, and gets no blame.
+    /// A thread has released a lock that another one took. So the holder of a lock is not known,
+    /// and gets no blame.
     Anybody,
 }
 
@@ -191,7 +195,8 @@ impl Engine {
         f(&mut state)
     }
 
-    /// Whether a call of [`Engine::with`] has not returned. Code that interrupts the engine asks this.
+    /// Whether a call of [`Engine::with`] has not returned. Code that can interrupt the engine,
+    /// such as the panic hook, checks this first.
     pub(crate) fn is_in_use(&self) -> bool {
         self.state.try_borrow_mut().is_err()
     }
@@ -215,7 +220,8 @@ fn entered_twice() -> ! {
 }
 
 impl State {
-    /// Records a finding about `task`. If the same finding exists, only counts it. Returns its place.
+    /// Records a finding about `task`. If the same finding exists, only counts it. Returns its
+    /// index in `findings`.
     pub(crate) fn add_finding(&mut self, kind: FindingKind, task: u32) -> usize {
         if let Some(known) = self.findings.iter().position(|known| known.kind == kind) {
             self.findings[known].count += 1;
@@ -262,8 +268,8 @@ impl State {
         }
     }
 
-    /// The step in which a task's stack is entered. It is no operation of the machine's own, so it
-    /// does not count towards the machine's crash.
+    /// Counts the step in which a task's stack is entered. It is not an operation of the machine's
+    /// own, so it does not count towards `Machine::crash_at_step`.
     #[inline(always)]
     pub(crate) fn enter_step(&mut self) {
         self.report.steps += 1;

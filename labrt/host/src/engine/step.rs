@@ -1,5 +1,5 @@
-//! A task leaves its stack in one of two ways, [`Engine::point`] and [`Engine::block`], and comes
-//! back with its next turn.
+//! Scheduling points and waits. A task returns to the scheduler loop in one of two ways,
+//! [`Engine::point`] and [`Engine::block`], and goes on with its next turn.
 
 use std::time::Duration;
 
@@ -43,6 +43,7 @@ impl Engine {
         }
     }
 
+    /// The slow path of `point`: no task is running, a timer is due, or `State::attention` is set.
     #[cold]
     fn point_slowly(&self) -> bool {
         enum Decision {
@@ -69,8 +70,8 @@ impl Engine {
                 return match (in_clean_up, thrown) {
                     (true, _) if task.inert_operations < INERT_OPERATIONS_MAX => Decision::Inert,
                     (true, _) => Decision::Freeze,
-                    // The run ended while this task ran, or the task came back from its last wait:
-                    // leave the stack now.
+                    // The run ended while this task ran, or the task was killed in
+                    // `block_or_give_up` and has returned from it: unwind it now.
                     (false, false) => {
                         s.running_is_thrown();
                         Decision::Die
@@ -139,6 +140,8 @@ impl Engine {
         }
     }
 
+    /// Blocks the running task, and returns when it gets its next turn. A task that must not wait
+    /// is unwound or frozen instead.
     fn wait_for_turn(
         &self,
         operation: Operation,
@@ -255,7 +258,7 @@ impl Engine {
         }
     }
 
-    /// Never returns: the task can neither go on nor be unwound.
+    /// Suspends the running task forever, because it can neither go on nor be unwound.
     pub(crate) fn freeze(&self) -> ! {
         panics::freezes();
         self.with(|s| {

@@ -1,4 +1,4 @@
-//! The record of a lab thread under the virtual clock.
+//! A *task* is the engine's record of one lab thread under the virtual clock.
 
 use std::borrow::Cow;
 use std::sync::Arc;
@@ -73,33 +73,34 @@ pub(crate) struct Task {
     /// See [`crate::guest::at`].
     pub(crate) guest_place: Option<Place>,
     pub(crate) wait: Option<Wait>,
+    /// Rises with each wait, so that a late wake-up for an earlier wait does nothing.
     pub(crate) generation: u64,
     pub(crate) wake: Wake,
     pub(crate) has_deadline: bool,
-    /// Boxed, because each turn takes it out and puts it back.
+    /// The task's coroutine. Boxed, because each turn takes it out and puts it back.
     pub(crate) carrier: Option<Box<Carrier>>,
     pub(crate) body: Option<Body>,
     pub(crate) held: Vec<HeldLock>,
-    /// With the strict lock watch: it was started from outside its machine, which waits for it. It is
-    /// a handler, or a call of the harness.
+    /// Whether the task is a handler or a call of the harness: it was started from outside its
+    /// machine, and somebody there waits for it. Only the strict lock watch sets this.
     pub(crate) serves: bool,
     /// The time until which the thread owes for its stalls (see [`super::stall`]), in nanoseconds.
     pub(crate) stalls_paid_at: u64,
-    /// The engine unwinds it, or soon will.
+    /// Whether the engine is unwinding the task, or soon will.
     pub(crate) killed: bool,
-    /// It was killed in a wait, and came back from it ([`Engine::block_or_give_up`]). Its next
-    /// operation unwinds it.
+    /// Whether the task was killed in a wait, and returned from it ([`Engine::block_or_give_up`]).
+    /// Its next operation unwinds it.
     pub(crate) spared: bool,
     /// The wait of the task that joins it.
     pub(crate) joiner: Option<TaskWait>,
     /// Operations since it was killed. The engine stops a `Drop` that loops.
     pub(crate) inert_operations: u32,
-    /// Those that may be unwinding it, in order.
+    /// The panics that may be unwinding the task, oldest first.
     pub(crate) panics: Vec<PanicRecord>,
 }
 
 impl Task {
-    /// Its wait, unless it has been woken.
+    /// The task's wait, unless it has been woken.
     pub(crate) fn present_wait(&self) -> Option<Wait> {
         if self.state == RunState::Blocked { self.wait } else { None }
     }

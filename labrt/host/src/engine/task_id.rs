@@ -1,8 +1,9 @@
-//! Names a task, or one of its waits.
+//! Identifiers for a task, which is a lab thread of the engine, and for one of its waits.
 
 use smallvec::SmallVec;
 
-/// A few tasks. The engine asks for such lists at nearly every wait, so they need no allocation.
+/// A short list of task indexes. The engine builds one at nearly every wait, so it avoids
+/// allocation.
 pub(crate) type Tasks = SmallVec<[u32; 8]>;
 
 /// No task.

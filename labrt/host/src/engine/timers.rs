@@ -14,8 +14,8 @@ pub(crate) enum Effect {
     Action(Box<dyn FnOnce()>),
     /// The engine checks a likely cycle of waits again.
     ConfirmCycle(TaskWait),
-    /// The condition of this wait came true a while ago: checks whether somebody has notified the
-    /// task.
+    /// The engine checks whether somebody has notified the task, whose condition came true a while
+    /// ago.
     CheckNotification(TaskWait),
 }
 
@@ -53,7 +53,7 @@ impl Eq for Timer {}
 pub(crate) struct Timers {
     pending: BinaryHeap<Timer>,
     armed: u64,
-    /// How many entries are known to wake no task any more: it was woken before its deadline.
+    /// How many timers are known to be stale: their task was woken before its deadline.
     pub(super) stale: usize,
     /// When the earliest timer is due, even if it is stale. A copy, because every scheduling point
     /// reads it.

@@ -1,4 +1,5 @@
-//! The loop: fires timers, crashes machines, chooses the next task, and enters its stack.
+//! The scheduler loop: it fires timers, crashes machines, chooses the next task, and enters its
+//! stack.
 
 use std::time::Duration;
 
@@ -94,7 +95,7 @@ impl Engine {
         });
     }
 
-    /// A carrier for a task that begins.
+    /// Returns an idle or a new coroutine, for a task that begins.
     fn free_carrier(&self) -> std::io::Result<Box<Carrier>> {
         if let Some(idle) = self.with(|s| s.idle_carriers.pop()) {
             return Ok(idle);

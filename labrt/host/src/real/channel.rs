@@ -20,13 +20,15 @@ pub struct Sender<T> {
     messages: crossbeam::Sender<T>,
     /// Closed when the last receiver is gone.
     receivers: crossbeam::Receiver<Infallible>,
-    /// For a bounded buffer: drops a message that arrived just as the last receiver went.
+    /// Only for a bounded buffer: the sender uses this to drop a message that it has sent just as
+    /// the last receiver was dropped.
     late: Option<crossbeam::Receiver<T>>,
 }
 
 /// The receiving end. Clones of labrt's receiver share one.
 pub struct Receiver<T> {
     messages: crossbeam::Receiver<T>,
+    /// Never sends. Dropping it closes `Sender::receivers`.
     is_present: Option<crossbeam::Sender<Infallible>>,
 }
 
@@ -39,8 +41,9 @@ pub fn new<T>(capacity: Option<usize>) -> (Sender<T>, Arc<Receiver<T>>) {
     (Sender { messages: sender, receivers, late }, Arc::new(receiver))
 }
 
-/// Such a channel of crossbeam keeps its messages until the senders are gone too. A message may hold
-/// the sender for a reply, so a thread would wait for that reply forever.
+/// Whether the channel is bounded, with a capacity above 0. crossbeam keeps the messages of such a
+/// channel until the senders are gone too, so this module drops them earlier. A message may hold
+/// the sender for a reply, and a thread would wait for that reply forever.
 fn has_bounded_buffer<T>(receiver: &crossbeam::Receiver<T>) -> bool {
     receiver.capacity().is_some_and(|capacity| capacity != 0)
 }

@@ -5,7 +5,8 @@ use std::cell::Cell;
 use super::thread::RealThread;
 
 thread_local! {
-    /// [`enter`] sets this, and it is restored before the reference in it ends.
+    /// [`enter`] sets this. The reference is not really `'static`: the guard removes it before the
+    /// `RealThread` is dropped.
     static CURRENT: Cell<Option<&'static RealThread>> = const { Cell::new(None) };
 }
 

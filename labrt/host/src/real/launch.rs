@@ -13,7 +13,8 @@ use crate::Place;
 use crate::domain::Domain;
 use crate::failure::FailureKind;
 
-/// Drops `value` on a thread that is being unwound, so its destructors are inert.
+/// Drops `value` on a thread that is being unwound, so that its destructors have no effect through
+/// labrt.
 pub(crate) fn discard(run: &Arc<RealRun>, value: impl Send + 'static, place: Place) {
     let grave = Arc::new(Domain::of_run());
     let here = grave.clone();
@@ -61,7 +62,7 @@ pub(crate) fn launch(
     }
 }
 
-/// The life of a lab thread. Never unwinds.
+/// Runs a lab thread on the current OS thread, from its start to its end. Never unwinds.
 fn live(
     thread: &RealThread,
     f: Box<dyn FnOnce() + Send>,

@@ -2,7 +2,7 @@
 //! clock's.
 //!
 //! These files add what a run needs. Start at `RealRun::start`.
-//! * `start`: from the main function to the last thread; `run`: the state, and later actions
+//! * `start`: from the main function to the last thread; `run`: the state, and delayed actions
 //! * `thread`: a lab thread; `launch`: its start; `pool`: the OS threads that carry them
 //! * [`channel`]: crossbeam's channels, with waits that a crash ends
 //! * `panics`: how a panic fails the run
@@ -15,9 +15,9 @@
 //! are still really taken, because living threads share their memory. So a thread that waits for a
 //! lock only dies when it has got it.
 //!
-//! **Only under the virtual clock**: counted steps, deadlock reports. One OS thread
-//! carries many lab threads, so a `thread_local!` may hold a value that another lab thread left
-//! there.
+//! **Limits.** The real clock counts no steps and reports no deadlocks. An OS thread of the pool
+//! runs one lab thread after another, so a `thread_local!` may hold a value that another lab thread
+//! left there.
 
 pub mod channel;
 pub(crate) mod current;

@@ -37,8 +37,8 @@ impl RealThread {
         self.panics.borrow_mut().push(record);
     }
 
-    /// One of its functions ended by unwinding: reports that, unless the thread was killed. A panic
-    /// from before the kill counts, even if its unwinding took longer.
+    /// Fails the run because this thread has unwound with `payload`, unless the thread was killed.
+    /// A panic from before the kill counts, even if its unwinding took longer.
     pub(super) fn ended_by(&self, payload: &(dyn Any + Send)) {
         let record = panics::find(self.panics.take(), payload);
         if payload.is::<Killed>() || record.is_none() && self.domain.is_crashed() {

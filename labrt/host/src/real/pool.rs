@@ -22,7 +22,8 @@ const IDLE_MAX: Duration = Duration::from_secs(1);
 const REFUSED_MAX: Duration = Duration::from_secs(5);
 const REFUSED_PAUSE: Duration = Duration::from_millis(10);
 
-/// The name of pooled threads in the system's tools. Lab names belong to lab threads.
+/// The name of pooled threads in the system's tools. A worker runs many lab threads, so it cannot
+/// have their names.
 const WORKER_NAME: &str = "lab";
 
 struct Worker {

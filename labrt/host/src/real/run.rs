@@ -1,4 +1,4 @@
-//! The state of a run under the real clock: its machines, its failure, and its later actions.
+//! The state of a run under the real clock: its machines, its failure, and its delayed actions.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -18,7 +18,7 @@ type Action = Box<dyn FnOnce() + Send>;
 
 #[derive(Default)]
 struct Progress {
-    /// The numbers so far, without the time.
+    /// The run's statistics so far. `elapsed` is filled in at the end.
     report: RunReport,
     live: usize,
     /// All machines of the run, until it is over.
@@ -26,7 +26,7 @@ struct Progress {
     failure: Option<Failure>,
     /// Main has ended: what happens now no longer counts. A panic that began earlier does.
     over: bool,
-    /// The actions for later, in the order of their deadlines. Those with the same deadline are in
+    /// The delayed actions, in the order of their deadlines. Those with the same deadline are in
     /// the order in which they were armed.
     pending: BTreeMap<(Instant, u64), Action>,
     armed: u64,
@@ -59,7 +59,7 @@ impl RealRun {
         }
     }
 
-    /// The main function has ended.
+    /// Notes that the main function has ended.
     pub(super) fn finish(&self) {
         self.progress.lock().over = true;
         self.changed.notify_all();
@@ -90,7 +90,8 @@ impl RealRun {
         }
     }
 
-    /// Waits for the next deadline; `None` when main has ended or the run has failed.
+    /// Waits for the next deadline, and returns its action; `None` when main has ended or the run
+    /// has failed.
     pub(super) fn next_action(&self) -> Option<Action> {
         let mut progress = self.progress.lock();
         while !progress.over && progress.failure.is_none() {
@@ -196,7 +197,7 @@ impl RealRun {
         self.begin.elapsed()
     }
 
-    /// Thread `ordinal` has ended, or caught its panic.
+    /// Forgets the panics of thread `ordinal`, which has ended or has caught them.
     pub(super) fn forget_panic(&self, ordinal: u64) {
         self.panicked.lock().retain(|(of, _)| *of != ordinal);
     }

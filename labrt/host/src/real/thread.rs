@@ -30,11 +30,11 @@ pub struct RealThread {
     pub ordinal: u64,
     pub(super) report: Arc<Mutex<ThreadReport>>,
     rng: RefCell<Option<Box<ChaCha8Rng>>>,
-    /// Those that may be unwinding it, in order.
+    /// The panics that may be unwinding the thread, oldest first.
     pub(super) panics: RefCell<Vec<PanicRecord>>,
-    /// It was unwound by a kill, at least once.
+    /// Whether a kill has unwound the thread at least once.
     pub(super) dying: Cell<bool>,
-    /// It runs [`undisturbed`](Self::undisturbed).
+    /// Whether the thread is inside [`undisturbed`](Self::undisturbed).
     pub(super) is_undisturbed: Cell<bool>,
 }
 
@@ -111,8 +111,8 @@ impl RealThread {
         }))
     }
 
-    /// Runs lab code that the program itself has not asked for. If that code would wait, or if it
-    /// panics, it ends there with the answer `false`, and the run goes on.
+    /// Runs lab code on behalf of the host, such as a `Debug` for `watch!`. If that code would
+    /// wait, or if it panics, it ends there with the answer `false`, and the run goes on.
     pub(crate) fn undisturbed(&self, f: impl FnOnce() -> bool) -> bool {
         let before = self.is_undisturbed.replace(true);
         let answer = catch_unwind(AssertUnwindSafe(f));
@@ -120,7 +120,8 @@ impl RealThread {
         answer.unwrap_or(false)
     }
 
-    /// Reports show that the thread waits here, until the returned guard is dropped.
+    /// Makes reports show that the thread waits at `place`, until the returned guard is dropped.
+    /// Inside `undisturbed`, this unwinds instead.
     pub fn show_wait(&self, operation: Operation, place: Place) -> impl Sized {
         if self.is_undisturbed.get() && !std::thread::panicking() {
             resume_unwind(Box::new(()));
@@ -137,8 +138,8 @@ impl RealThread {
         self.show_wait(operation, place)
     }
 
-    /// Called before each wait. If the thread has panicked and is not unwinding, the program caught
-    /// the panic.
+    /// Called before each wait. Checks for a kill, and forgets the panics that the program has
+    /// caught: a thread that has panicked and is not unwinding must have caught its panic.
     pub(crate) fn before_wait(&self) {
         self.check();
         if !self.panics.borrow().is_empty() && !std::thread::panicking() {

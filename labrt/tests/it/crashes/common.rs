@@ -1,4 +1,4 @@
-//! Runs a program under every clock, and helpers for the crash tests.
+//! Helpers for the crash tests, such as one that runs a program under both clocks.
 
 use labrt::thread;
 use labrt::time::Duration;

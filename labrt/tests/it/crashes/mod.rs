@@ -1,4 +1,4 @@
-//! The effects of a machine's crash: at every scheduling point, from every side, and in every wait.
+//! The effects of a machine's crash: at every scheduling point, from any caller, and in every wait.
 
 mod common;
 mod from;

@@ -1,4 +1,4 @@
-//! Crashes a machine at every scheduling point of a program that uses everything.
+//! Crashes a machine at every scheduling point of a program that uses many kinds of operations.
 
 use std::sync::Mutex as StdMutex;
 use std::sync::atomic::{AtomicBool as StdBool, Ordering::SeqCst};

@@ -1,4 +1,4 @@
-//! Runs a program with the lock watch, and checks its findings.
+//! Runs a program, and checks its findings about waits under a lock (rule L4).
 
 use std::panic::Location;
 

@@ -1,4 +1,4 @@
-//! The strict watch: the first wait under a lock fails the run.
+//! `LockWatch::Strict`: a wait under a lock that a handler or the harness takes fails the run.
 
 use labrt::channel::unbounded;
 use labrt::sync::{Arc, Condvar, Mutex};

@@ -1,4 +1,4 @@
-//! Runs a program under every clock, and has a function that panics at a known place.
+//! Helpers that run a program under both clocks, and a function that panics at a known line.
 
 use std::panic::Location;
 

@@ -1,5 +1,5 @@
-//! The engine's own limits: loops that spin, too many threads, too little memory for maps, and a
-//! run that takes too long.
+//! The engine's own limits: loops that spin, too many threads, and a run that takes too long in
+//! wall time.
 
 use std::time::Duration;
 

@@ -8,7 +8,8 @@ use super::source;
 const SUCCESS: i32 = 0;
 
 pub(super) fn install() {
-    // Nothing else names the function, and a linker drops the parts of an archive that nothing names.
+    // No other code refers to the function, and a linker drops the parts of an archive that nothing
+    // refers to.
     std::hint::black_box(CCRandomGenerateBytes as *const ());
 }
 

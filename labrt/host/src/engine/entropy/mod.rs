@@ -1,7 +1,7 @@
 //! Makes the seed of a run decide the order of its `HashMap`s.
 //!
-//! std asks the system for their keys, and has no setting for that. So the program answers in the
-//! system's place, from [`source`]:
+//! std asks the system for their keys, and has no setting for that. So the program intercepts that
+//! call, and answers it from [`source`]:
 //!
 //! | system | std calls | the answer comes from |
 //! |---|---|---|
@@ -18,7 +18,7 @@ pub(crate) mod source;
 #[cfg(windows)]
 mod windows;
 
-/// Prepares the process.
+/// Intercepts std's call on macOS and Windows. On Linux, `safety_net::install` does that.
 pub(crate) fn install() {
     #[cfg(target_os = "macos")]
     macos::install();

@@ -9,14 +9,16 @@ use rand::rngs::ChaCha8Rng;
 use crate::seeds::seeded;
 
 thread_local! {
-    /// It has no destructor, so code may still ask for random numbers while its thread ends.
+    /// The generator of this OS thread's run. It is a leaked reference, so the variable has no
+    /// destructor, and code may still ask for random numbers while its thread ends.
     static NUMBERS: Cell<Option<&'static mut ChaCha8Rng>> = const { Cell::new(None) };
 }
 
 static SEEDS_HASH_MAPS: AtomicBool = AtomicBool::new(false);
 
-/// The seed decides the system's random numbers on the calling OS thread, until the returned guard is
-/// dropped. The thread must be new, because std draws the keys of its `HashMap`s once per OS thread.
+/// Makes the seed decide the system's random numbers on the calling OS thread, until the returned
+/// guard is dropped. The thread must be new, because std draws the keys of its `HashMap`s once per
+/// OS thread.
 pub(crate) fn begin(seed: u64) -> impl Sized {
     NUMBERS.set(Some(Box::leak(Box::new(seeded(seed, "foreign")))));
     // Draw the keys now, so that they don't depend on what the run does first.

@@ -15,6 +15,7 @@ use super::source;
 
 type ProcessPrng = unsafe extern "system" fn(*mut u8, usize) -> i32;
 
+/// The original `ProcessPrng`, for calls from outside a run.
 static SYSTEMS_OWN: OnceLock<ProcessPrng> = OnceLock::new();
 
 /// The offsets in a 64-bit program, from Microsoft's "PE Format".

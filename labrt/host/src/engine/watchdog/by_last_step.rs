@@ -1,5 +1,5 @@
-//! Describes a stuck run without stopping its thread: by the lab thread that has the turn, and its last
-//! call of labrt.
+//! Describes a stuck run without stopping its thread. The report names the running lab thread and
+//! its last call of labrt. Runs without the safety net use this.
 
 use std::fs::File;
 use std::io::{self, Write};

@@ -13,15 +13,17 @@ pub(crate) enum Suspicion {
 /// Which waits of a run's OS thread count against it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Waits {
-    /// Those since its last step.
+    /// Only the waits since its last step.
     #[cfg_attr(not(all(target_os = "linux", target_env = "gnu")), allow(dead_code))]
     // for the net
     SinceLastStep,
-    /// Also those between steps. A ticker with std's `sleep` takes steps, but virtual time hardly
-    /// passes, so its run would last for hours.
+    /// All waits, added up across steps. A ticker with std's `sleep` takes steps, but virtual time
+    /// hardly passes, so its run would last for hours.
     All,
 }
 
+/// Finds out where a stuck run is, and reports it. `BySignal` does that with the safety net, and
+/// `ByLastStep` without it.
 pub(crate) trait Examiner: Send + Sync {
     fn counted_waits(&self) -> Waits;
 

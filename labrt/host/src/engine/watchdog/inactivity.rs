@@ -1,18 +1,19 @@
 //! Decides when the OS thread of a run counts as stuck.
 //!
-//! A loop is measured in CPU time, because on a loaded machine the thread gets less, and must be judged
-//! later. A wait counts only while the thread sleeps in the system, and only as long as the watchdog
-//! itself runs. So no time counts while the process is suspended or stopped by a debugger.
+//! A loop is measured in CPU time, because on a loaded machine the thread gets less of it, and must
+//! be judged later. A wait counts only while the thread sleeps in the system, and only as long as
+//! the watchdog itself runs. So no time counts while the process is suspended or stopped by a
+//! debugger.
 
 use std::time::Duration;
 
 use super::examiner::{Suspicion, Waits};
 
-/// A thread that has used this fraction of `Limits::stuck` in CPU time works, and its waits so far
-/// are forgotten.
+/// A thread that has used more than `Limits::stuck / WORKING_DIVISOR` of CPU time counts as
+/// working, and its waits so far are forgotten.
 const WORKING_DIVISOR: u32 = 20;
 
-/// The state of the thread at one look.
+/// One sample of the thread's state, which the watchdog takes periodically.
 #[derive(Clone, Copy)]
 pub(super) struct Look {
     pub(super) pulse: u64,
@@ -37,7 +38,8 @@ impl Inactivity {
         Self { stuck, counted, last_step: None, slept: zero, cpu_before_sleep: zero }
     }
 
-    /// After a suspicion, the next one takes the full time again.
+    /// Adds a sample, and returns a suspicion if the thread now seems stuck. Then the count starts
+    /// again.
     pub(super) fn add(&mut self, look: Look) -> Option<Suspicion> {
         let has_stepped = self.last_step.take_if(|(pulse, _)| *pulse != look.pulse).is_some();
         let (_, cpu_at_step) = *self.last_step.get_or_insert((look.pulse, look.cpu_time));

@@ -60,10 +60,10 @@ fn look_at_all() {
     std::thread::sleep(LOOK_EVERY);
     let mut runs = RUNS.lock();
     CHANGED.wait_while(&mut runs, |runs| runs.is_empty());
-    // A look can wait, and new runs must not wait with it.
+    // Examining a run can block, so copy the list: new runs must be able to register meanwhile.
     let watched = runs.clone();
     drop(runs);
-    // If something kept the watchdog from running, it may have kept the other threads from running too.
+    // Cap the time: whatever kept the watchdog from running may have stopped the other threads too.
     let passed = looked_at.elapsed().min(2 * LOOK_EVERY);
     for run in watched {
         if let Some(suspicion) = run.look(passed) {

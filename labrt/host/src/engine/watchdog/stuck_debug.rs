@@ -1,8 +1,10 @@
-//! Ends a process that is stuck in the `Debug` of a state, in a way that does not blame the run.
+//! Ends a process that is stuck in the `Debug` of a value from `show_state`. It uses a special exit
+//! code, because the run is not to blame.
 
 use crate::inspection::{STUCK_IN_DEBUG, is_describing};
 
-/// Returns if no state is being described. A signal handler may call this.
+/// Exits with `STUCK_IN_DEBUG` if a state is being described, and otherwise returns. A signal
+/// handler may call this.
 pub(crate) fn exit_if_describing() {
     if !is_describing() {
         return;

@@ -12,16 +12,18 @@ use crate::engine::watchdog::examiner::{Examiner, Suspicion, Waits};
 use crate::failure::FailureKind;
 
 /// How often the watchdog tries to find the thread outside the engine, where it can read the
-/// thread's name. This is no time limit, because the first try takes seconds on a slow machine.
+/// thread's name. The limit counts tries and not time, because the first try takes seconds on a
+/// slow machine.
 const NAME_TRIES_MAX: u32 = 1_000;
 
+/// The safety net's examiner: it stops the run's thread with a signal, and reads its stack.
 pub(super) struct BySignal {
     heartbeat: Arc<Heartbeat>,
     engine: EngineAddress,
 }
 
-/// Use this only while the run's thread stands still in a signal handler. Then no other code
-/// touches the engine, and the engine cannot end.
+/// A pointer to the engine, for the watchdog. Use it only while the run's thread is stopped in a
+/// signal handler. Then no other code touches the engine, and the engine cannot be dropped.
 #[derive(Clone, Copy)]
 struct EngineAddress(*const Engine);
 
@@ -37,7 +39,7 @@ impl BySignal {
 }
 
 impl Examiner for BySignal {
-    /// The net turns std's `sleep` into a step.
+    /// Waits between steps need not add up, because the net turns std's `sleep` into a step.
     fn counted_waits(&self) -> Waits {
         Waits::SinceLastStep
     }
@@ -46,7 +48,7 @@ impl Examiner for BySignal {
         self.heartbeat.mailbox.has_overflowed()
     }
 
-    /// `examine` sees that on the thread's stack.
+    /// Always `false`, because `examine` recognizes printing by the frames on the thread's stack.
     fn may_be_printing(&self) -> bool {
         false
     }
@@ -95,7 +97,8 @@ fn examine(heartbeat: &Heartbeat, engine: EngineAddress, why: Suspicion) {
 struct Place {
     /// The engine runs, or has called the code that runs, so its state may be half changed.
     is_in_engine: bool,
-    /// It reads or writes through std. That is no bug: the reader of its stdout may be slow.
+    /// The thread reads or writes through std. That is not a bug: the reader of its stdout may be
+    /// slow.
     is_in_std_io: bool,
 }
 
@@ -121,6 +124,7 @@ impl Place {
     }
 }
 
+/// Ends the process with a message that gives the suspicion and the line of lab code.
 fn tell(heartbeat: &Heartbeat, engine: Option<&Engine>, why: Suspicion, frames: &[LabFrame]) -> ! {
     let has_overflowed = heartbeat.mailbox.has_overflowed();
     let frame = if has_overflowed {

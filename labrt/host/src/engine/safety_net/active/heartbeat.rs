@@ -1,5 +1,5 @@
-//! The watchdog reads this from its own OS thread: whether a run makes progress, and which OS
-//! thread runs it.
+//! The data that the watchdog reads from its own OS thread: whether a run makes progress, and which
+//! OS thread runs it.
 
 use std::sync::Arc;
 

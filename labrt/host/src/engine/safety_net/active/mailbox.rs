@@ -1,9 +1,9 @@
-//! Where a thread says what code it is running: when the watchdog asks, or when its stack is used
-//! up.
+//! Passes the backtrace of a run's thread to the watchdog: when the watchdog asks for it, or when
+//! the thread's stack overflows.
 //!
-//! The signal handler writes return addresses here, and then the thread stands still. The watchdog
-//! reads them, and lets the thread go on or ends the process. The handler allocates nothing and
-//! takes no lock.
+//! The signal handler writes return addresses here, and then waits, so the thread stands still. The
+//! watchdog reads them, and lets the thread go on or ends the process. The handler allocates
+//! nothing and takes no lock.
 
 use std::sync::OnceLock;
 use std::sync::atomic::{AtomicU32, AtomicUsize, Ordering};
@@ -65,7 +65,7 @@ impl Mailbox {
         }
     }
 
-    /// Lets the thread go on, or says that it cannot answer now.
+    /// Lets the stopped thread go on. The signal handler also calls this, to decline a question.
     pub(super) fn go_on(&self) {
         self.state.store(IDLE, Ordering::Release);
     }
@@ -86,9 +86,9 @@ impl Mailbox {
         self.state.load(Ordering::Acquire) == ASKED
     }
 
-    /// Writes the return addresses of the thread, which the signal interrupted at `struck_at`.
-    /// `state` says why it stands still. Returns `true` when it may go on, and `false` if the
-    /// watchdog is blocked.
+    /// Writes the return addresses of the thread, which the signal interrupted at `struck_at`. Then
+    /// waits for the watchdog, with `state` as the reason. Returns `true` when it may go on, and
+    /// `false` if the watchdog is blocked.
     pub(super) fn stand_still(&self, state: u32, struck_at: usize) -> bool {
         self.leave_addresses(struck_at);
         // If the watchdog has given up its question meanwhile, it would never let the thread go on.
@@ -110,7 +110,8 @@ impl Mailbox {
                 if address != struck_at {
                     return true; // a frame of the handler itself
                 }
-                // The others are return addresses, one byte after their call. This one is exact.
+                // The other addresses are return addresses, so the symbol lookup subtracts one
+                // byte. This one is exact, so add that byte.
                 address += 1;
             }
             self.addresses[count].store(address, Ordering::Relaxed);

@@ -1,5 +1,5 @@
-//! The safety net on platforms that have one: signals, and own definitions of libc's
-//! symbols.
+//! The safety net on platforms that have one: signal handlers, and replacements for some of libc's
+//! functions.
 //!
 //! `LABRT_SAFETY_NET=off` in the environment of the process switches it off.
 
@@ -30,7 +30,7 @@ static IS_ACTIVE: AtomicBool = AtomicBool::new(false);
 pub(crate) fn install() {
     static ONCE: Once = Once::new();
     ONCE.call_once(|| {
-        // Without the net, its functions still give the run's random numbers.
+        // Even if the net is off, the replaced functions supply the run's random numbers.
         interposed::install();
         if std::env::var_os("LABRT_SAFETY_NET").is_some_and(|value| value == "off") {
             return;

@@ -1,4 +1,4 @@
-//! The last message of a process that cannot end one of its runs in another way.
+//! Prints a failure and ends the process, for a run that cannot be ended in any other way.
 
 use std::io::Write as _;
 use std::time::Duration;
@@ -9,8 +9,8 @@ use crate::engine::state::Engine;
 use crate::engine::task_id::NOBODY;
 use crate::failure::{Failure, FailureKind};
 
-/// Prints what the thread that stands still did, with these calls, and ends the process. The
-/// message names the thread if `engine` is given, and the thread was not stopped inside it.
+/// Prints the failure of the stopped thread, with `frames` as its backtrace, and ends the process.
+/// The message names the thread if `engine` is given, and the thread was not stopped inside it.
 pub(super) fn end_process(
     heartbeat: &Heartbeat,
     engine: Option<&Engine>,
@@ -34,8 +34,9 @@ pub(super) fn end_process(
     abort_with(text.as_bytes())
 }
 
-/// Does the same on the thread itself, because the watchdog waits for a lock that the thread holds.
-/// Runs in a signal handler, so it allocates nothing.
+/// Like `end_process`, but without a name or a line. The stopped thread calls this itself if the
+/// watchdog waits for a lock that the thread holds. Runs in a signal handler, so it allocates
+/// nothing.
 pub(super) fn end_process_unnamed(heartbeat: &Heartbeat, has_overflowed: bool) -> ! {
     let (kind, fact) = if has_overflowed {
         (FailureKind::StackOverflow, "a lab thread's stack is used up")

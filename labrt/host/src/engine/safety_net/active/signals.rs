@@ -1,5 +1,5 @@
-//! The two signals of the safety net: the watchdog's question where a thread is, and the fault of a
-//! stack that is used up.
+//! The safety net's two signal handlers. One answers the watchdog's question where a thread is, and
+//! the other catches the fault of a stack overflow.
 //!
 //! The question is `SIGURG`. The system ignores it by default, so a stray one does no harm;
 //! debuggers let it pass; and Go's runtime uses it for the same purpose. A fault counts as a stack
@@ -19,15 +19,15 @@ use crate::engine::stack;
 pub(super) const ASK: c_int = libc::SIGURG;
 const FAULTS: [c_int; 2] = [libc::SIGSEGV, libc::SIGBUS];
 
-/// A function that needs more than a page for its frame touches each page in turn, so the fault is
-/// never further from the stack pointer than this.
+/// A fault within this distance of the stack pointer is a stack overflow. A function that needs
+/// more than a page for its frame touches each page in turn, so its fault is never further away.
 const NEAR_BYTES: usize = 16 << 10;
 
 /// The stack size of the handlers. The unwinder needs about 10 KiB.
 const STACK_BYTES: usize = 64 << 10;
 
-/// The signal handlers of the calling OS thread run on a stack of their own, until the returned
-/// guard is dropped.
+/// Gives the signal handlers of the calling OS thread a stack of their own, until the returned
+/// guard is dropped. After an overflow, the thread's stack has no room for them.
 pub(super) fn use_own_stack() -> impl Sized {
     let mut memory = vec![0_u8; STACK_BYTES];
     let ours =
@@ -45,8 +45,8 @@ pub(super) fn use_own_stack() -> impl Sized {
     })
 }
 
-/// The previous handlers, for faults that are no stack overflow. Written once, before our handler
-/// is installed.
+/// The previous handlers, for faults that are not a stack overflow. Written once, before our
+/// handler is installed.
 static mut BEFORE: [MaybeUninit<libc::sigaction>; 2] = [const { MaybeUninit::uninit() }; 2];
 
 type Handler = extern "C" fn(c_int, *mut libc::siginfo_t, *mut c_void);

@@ -17,7 +17,7 @@ impl OsThread {
         (error == 0).then(|| Self { clock, id: gettid() })
     }
 
-    /// `None` after its end.
+    /// The CPU time that the thread has used. `None` if the thread has ended.
     pub(super) fn cpu_time(&self) -> Option<Duration> {
         // SAFETY: zeroes are a valid time, and the call only fills it.
         let (error, time) = unsafe {

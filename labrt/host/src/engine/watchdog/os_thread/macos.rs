@@ -10,7 +10,7 @@ impl OsThread {
         Some(Self(unsafe { libc::pthread_mach_thread_np(libc::pthread_self()) }))
     }
 
-    /// `None` after its end.
+    /// The CPU time that the thread has used. `None` if the thread has ended.
     pub(super) fn cpu_time(&self) -> Option<Duration> {
         let duration = |time: libc::time_value_t| {
             Duration::from_secs(time.seconds as u64)

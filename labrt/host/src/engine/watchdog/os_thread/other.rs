@@ -1,4 +1,4 @@
-//! On other systems, the watchdog knows no thread, and watches no run.
+//! A stub for other systems. There the watchdog cannot query a thread, so it watches no run.
 
 use std::time::Duration;
 

@@ -40,9 +40,9 @@ impl OsThread {
         is_known.then(|| Duration::from_nanos(100 * (ticks(kernel) + ticks(user))))
     }
 
-    /// Whether it has used no CPU time since the last call. No documented call tells a thread that
-    /// waits for an event from one that waits for a processor. But that one soon gets enough CPU time
-    /// to count as working.
+    /// Whether the thread has used no CPU time since the last call. No documented call tells a
+    /// thread that waits for an event from one that waits for a processor. But the latter soon gets
+    /// enough CPU time to count as working.
     pub(super) fn is_asleep(&self) -> bool {
         let now = self.cpu_time();
         std::mem::replace(&mut *self.cpu_before.lock(), now) == now

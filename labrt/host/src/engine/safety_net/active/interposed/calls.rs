@@ -1,4 +1,5 @@
-//! Tells whose call of libc this is, and records those of lab code.
+//! Decides whether an intercepted call of libc comes from lab code or from the framework, and
+//! records the calls of lab code as findings.
 
 use crate::backtraces;
 use crate::engine::current;
@@ -7,9 +8,9 @@ use crate::engine::safety_net::active::watched;
 use crate::engine::state::Engine;
 use crate::failure::FindingKind;
 
-/// How many calls may lie between lab code and one of these functions.
+/// How many stack frames may lie between lab code and an intercepted function.
 const DEPTH_MAX: usize = 40;
-/// How many calls are looked at in a run. Each look costs a few microseconds.
+/// How many calls of a run get a backtrace. Each backtrace costs a few microseconds.
 const LOOKS_MAX: u32 = 1_000;
 
 /// The engine of the calling thread's run, if the safety net watches that run.
@@ -22,14 +23,14 @@ pub(super) fn watched_engine<'a>() -> Option<&'a Engine> {
     (!is_own_call).then_some(engine)
 }
 
-/// The same, but only if the caller is a lab thread, not the loop.
+/// Like `watched_engine`, but only if the caller is a lab thread, not the scheduler loop.
 pub(super) fn watched_lab_thread<'a>() -> Option<&'a Engine> {
     watched_engine().filter(|engine| engine.current_uid() != 0)
 }
 
 /// Records that the running lab thread made this call, and where; a known place is only counted.
-/// Returns whether lab code made the call. After `LOOKS_MAX` calls it no longer looks, and returns
-/// `true`.
+/// Returns whether lab code made the call. After `LOOKS_MAX` calls it takes no more backtraces, and
+/// returns `true`.
 pub(super) fn record(engine: &Engine, call: &'static str, instead: &'static str) -> bool {
     framework(|| {
         let Some(watched) = watched::get() else { return false };

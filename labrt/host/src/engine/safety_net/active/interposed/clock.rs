@@ -50,13 +50,15 @@ pub(super) unsafe extern "C" fn clock_gettime(
     unsafe { system::clock_gettime()(clock, time) }
 }
 
+/// Returns the virtual time in nanoseconds. If lab code reads the clock, this records a finding.
 fn look_at_the_clock(engine: &Engine, clock: libc::clockid_t) -> u64 {
     if engine.current_uid() != 0 {
         let (call, instead) = match origin_seconds(clock) {
             Some(DAY_SECONDS) => SYSTEM_TIME,
             _ => INSTANT,
         };
-        // This is no step, but time passes: a loop that reads the clock until a deadline must end.
+        // This is not a step, but time passes: a loop that reads the clock until a deadline must
+        // end.
         if calls::record(engine, call, instead) {
             engine.with(|s| s.now += STEP_COST_NANOS);
         }

@@ -1,4 +1,4 @@
-//! libc's own functions, which the symbols defined here hide.
+//! Finds libc's own functions, which the definitions in the neighbouring files hide.
 
 use std::ffi::{CStr, c_int, c_long, c_uint, c_void};
 use std::sync::atomic::{AtomicUsize, Ordering};
