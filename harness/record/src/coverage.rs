@@ -19,15 +19,15 @@ macro_rules! circumstances {
         pub enum Circumstance { $($(#[doc = $text] $name $(= $bit)?,)+)+ }
 
         impl Circumstance {
-            /// All of them, aspect by aspect.
+            /// All circumstances, grouped by aspect.
             pub const ALL: &[Self] = &[$($(Self::$name,)+)+];
 
-            /// The question that it answers.
+            /// The aspect that this circumstance belongs to.
             pub fn aspect(self) -> Aspect {
                 match self { $($(Self::$name)|+ => Aspect::$aspect,)+ }
             }
 
-            /// The fact as a clause.
+            /// The description of the fact, such as "a heartbeat arrives".
             pub fn words(self) -> &'static str {
                 match self { $($(Self::$name => $text,)+)+ }
             }
@@ -35,7 +35,8 @@ macro_rules! circumstances {
     };
 }
 
-// A record names each by its bit, and may come from the battery of an earlier release. So no bit moves.
+// A record stores each circumstance as a bit, and may come from the battery of an earlier release.
+// So the bit of a circumstance must never change.
 circumstances! {
     /// The event of this moment.
     Event {
@@ -64,7 +65,7 @@ circumstances! {
         Leads "it leads, and has announced a commit of its term",
         LeadsInVain "it leads, but a later term has a leader",
     }
-    /// The last change of the server in the past two seconds.
+    /// The most recent change to the server in the past two seconds.
     Change {
         Unchanged "it has not changed for two seconds",
         Restarted "it has just restarted",
@@ -72,14 +73,14 @@ circumstances! {
         LeadsAgain "it has just won its leadership back",
         Installed "it has just accepted a snapshot",
     }
-    /// Its log, compared with the highest commit index that a leader has announced.
+    /// The server's log, compared with the highest commit index that a leader has announced.
     Log {
         Committed "its log ends at the commit index",
         Uncommitted "its log has uncommitted entries",
         UncommittedOfOldTerm "its log has uncommitted entries of a replaced leader",
         Behind "its log lacks committed entries",
     }
-    /// Its saved snapshot.
+    /// The server's saved snapshot.
     SavedSnapshot {
         NoSnapshot "it has no snapshot",
         RecentSnapshot "it has a snapshot",
@@ -94,14 +95,14 @@ circumstances! {
         PartlyCut "it is cut off from some of its peers",
         Isolated "it is cut off from all peers",
     }
-    /// The operations that are under way.
+    /// The client operations that are in progress.
     Clients {
         NoClient "no client waits",
         Readers "only reads wait",
         Writers "only writes wait",
         ReadersAndWriters "reads and writes wait",
     }
-    /// The oldest move of its group whose two groups have not exchanged a reply yet.
+    /// The group's oldest shard move for which the two groups have not exchanged a reply yet.
     Move {
         NoMove "its group awaits no move",
         Gives "its group must give a shard away",
@@ -113,11 +114,12 @@ circumstances! {
         LatestConfig "that move belongs to the latest configuration",
         FurtherConfig "a further configuration follows that move",
     }
-    /// Its pre-vote, until it sends another request or accepts a leader's.
+    /// The server's pre-vote, which lasts until it sends another request or accepts one from a
+    /// leader.
     PreVote {
         PreVoting "it has begun a pre-vote",
     }
-    /// Its calls of `confirm_read`.
+    /// The server's pending calls of `confirm_read`.
     Read {
         ReadWaits "a read waits for its confirmation",
     }
@@ -126,13 +128,14 @@ circumstances! {
         HandsOver "it is handing over its leadership",
         TakesOver "it is the target of a leadership transfer",
     }
-    /// The target configuration that it has accepted, until it applies it or follows another leader.
+    /// The target configuration that the server has accepted, until it applies that configuration
+    /// or follows another leader.
     Target {
         AddsVoter "it has begun to add a voter",
         RemovesPeer "it has begun to remove a peer",
         RemovesItself "it has begun to remove itself",
     }
-    /// Its place in the latest applied configuration, if the voters can change.
+    /// The server's status in the latest applied configuration, if the voters can change.
     Membership {
         Voter "it is one of several voters",
         OnlyVoter "it is the only voter",
@@ -162,7 +165,7 @@ impl Combination {
         self.0.count_ones()
     }
 
-    /// These facts, and one more.
+    /// Returns this combination with `circumstance` added.
     #[inline]
     pub fn with(self, circumstance: Circumstance) -> Self {
         Self(self.0 | 1 << circumstance as u32)
@@ -192,7 +195,8 @@ pub struct Coverage {
 }
 
 impl Coverage {
-    /// Adds further trials. Returns the number of coverage points that only they have reached.
+    /// Adds the trials of `further`. Returns the number of coverage points that they are the first
+    /// to reach.
     pub fn add(&mut self, further: &Self) -> usize {
         let known_count = self.reached.len();
         self.trial_count = self.trial_count.saturating_add(further.trial_count);

@@ -16,22 +16,22 @@ pub struct Operation {
     pub from: u64,
     /// When it returned, if it did.
     pub to: Option<u64>,
-    /// The request and its answer, in words.
+    /// A description of the request and its answer.
     pub words: String,
-    /// Its place among the other operations.
+    /// Its position in a linearization of the history.
     pub fits: Fit,
 }
 
-/// Whether an operation fits into an order with the others.
+/// Where an operation fits in a linearization of the history.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Fit {
-    /// Its place in the order, from 1.
+    /// Its position in the linearization, counted from 1.
     Place(usize),
     /// It never returned, so it may take effect at any later time, or never.
     #[default]
     Open,
-    /// No order has a place for it.
+    /// It fits into no linearization.
     Nowhere,
 }
 
@@ -60,7 +60,8 @@ pub struct Owners {
     pub owners: Vec<u64>,
 }
 
-/// A group answers a client for a shard, and another group gave the answer before that.
+/// The first sign that a shard has moved: a group answers a client for the shard, and the previous
+/// answer for it came from another group.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Arrival {
@@ -90,7 +91,7 @@ pub struct ShardPath {
 pub struct PathStep {
     /// The time.
     pub at: u64,
-    /// The step in words.
+    /// A description of the step.
     pub words: String,
 }
 
@@ -114,7 +115,7 @@ pub enum Standing {
     Crashed,
 }
 
-/// A time as evidence has it: in whole microseconds.
+/// Converts a time to whole microseconds, the unit of this module.
 pub fn micros(time: Duration) -> u64 {
     u64::try_from(time.as_micros()).unwrap_or(u64::MAX)
 }

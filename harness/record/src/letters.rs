@@ -1,4 +1,4 @@
-//! The first letters of the rules. The battery, the grader and the pages all take them from here.
+//! The letters with which rule IDs begin. The battery, the grader and the pages all use this list.
 
 /// The rules whose IDs begin with one letter.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

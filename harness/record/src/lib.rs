@@ -5,9 +5,9 @@
 //! [`accept`]. Then it runs the test in [`Ordered::apart`], and ends with [`Ordered::complete`],
 //! which writes a [`Record`]. The grader reads it with [`Record::parse`].
 //!
-//! The crate also has what both sides must read in the same way: a [`Failure`] with its words and its
-//! [`evidence`], the [`coverage`] of a run, the rule for overloaded machines ([`Overload`]), and the
-//! [`places`] of the students' files.
+//! The crate also has everything that both sides must interpret in the same way: a [`Failure`] with
+//! its text and its [`evidence`], the [`coverage`] of a run, the rule for overloaded machines
+//! ([`Overload`]), and the [`places`] of the students' files.
 //!
 //! A process can also get many orders, one after another. It then starts a new process for each run.
 //!
@@ -23,7 +23,7 @@
 //!   record.
 //! * A record needs the right nonce. The nonce stays in the pipe of the order, which is also only
 //!   open on the main thread, until the run is over.
-//! * Printed text is only output: [`accept`] makes both stdout and stderr lead to stderr.
+//! * Printing cannot forge a record: [`accept`] redirects stdout to stderr.
 //!
 //! This crate knows no test and no rule of Raft. It does not protect the
 //! harness's own memory, because the harness and the code under test share it.

@@ -1,6 +1,7 @@
 //! Decides whether an overloaded machine excuses a run. `docs/design/overload.md` explains why.
 //!
-//! The harness measures from inside the run, and the grader from outside. Both ask here.
+//! The harness measures the load from inside the run, and the grader from outside. Both use the
+//! thresholds in this file.
 
 use std::time::Duration;
 
@@ -9,7 +10,8 @@ use serde::{Deserialize, Serialize};
 /// A timer that is this late may have delayed a heartbeat, and so caused an election.
 pub const SPIKE: Duration = Duration::from_millis(50);
 
-/// A run with this many threads fills the machine itself. Correct servers have some hundred.
+/// A run with this many threads overloads the machine by itself. Correct servers have a few
+/// hundred.
 pub const OWN_THREADS_MIN: u64 = 2_000;
 
 /// How overloaded the machine was during a run under the real clock.
@@ -26,15 +28,15 @@ pub struct Overload {
     pub missed: Option<MissedLimit>,
 }
 
-/// A time limit that a run missed, and who used the machine in that time.
+/// A time limit that a run missed, and how the machine was used during that time.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct MissedLimit {
     /// The length of the limit.
     pub limit: Duration,
-    /// How much of it other processes took.
+    /// The part of the limit that was lost to other processes.
     pub lost: Duration,
-    /// The CPU time that the run itself used in it.
+    /// The CPU time that the run itself used during the limit.
     pub own_cpu: Duration,
 }
 
@@ -50,15 +52,16 @@ impl Overload {
         }
     }
 
-    /// Whether processes of the run that the harness cannot see may have slowed the machine: they used
-    /// `cpu` in `wall`, and that is more than an eighth of a core. Then the run has no excuse.
+    /// Whether the run may have slowed the machine itself, with processes that the harness cannot
+    /// see: they used `cpu` in `wall`, which is more than an eighth of a core. Such a run is not
+    /// excused.
     pub fn is_self_made(cpu: Duration, wall: Duration) -> bool {
         wall / 8 < cpu
     }
 }
 
 impl MissedLimit {
-    /// Whether the machine may be the reason why a process did not end, so that no harness reports.
+    /// Whether overload may explain why a process did not end in time, and so sent no record.
     ///
     /// A thread also waits for a core while the run's other threads use it, so that time does not
     /// count. The rest must be more than a quarter of the limit.
@@ -84,7 +87,7 @@ mod tests {
         Overload { worst, own_cpu, elapsed: ms(10_000), missed: None }.excuses()
     }
 
-    /// The same for a missed limit of six seconds.
+    /// Whether a missed limit of six seconds is excused.
     fn excuses_limit(lost_ms: u64, cpu_ms: u64) -> bool {
         let missed = MissedLimit { limit: LIMIT, lost: ms(lost_ms), own_cpu: ms(cpu_ms) };
         Overload { missed: Some(missed), ..Overload::default() }.excuses()

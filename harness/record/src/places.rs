@@ -1,4 +1,4 @@
-//! Tells the source files of the lab from those of a submission.
+//! Distinguishes the lab's source files from those of a submission.
 //!
 //! In the project, the harness is the folder `harness` and the crates in it. A hand-out has that folder
 //! in [`FRAMEWORK_FOLDER`]. In a registry, each of the crates is a folder `lab-NAME-VERSION`.
@@ -10,7 +10,7 @@ pub const STUDENT_CRATES: [&str; 5] = ["kvsrv", "raft", "kvraft", "shardctrler",
 
 /// A hand-out keeps the parts of the lab that no student needs to read in this folder.
 pub const FRAMEWORK_FOLDER: &str = "framework";
-/// These parts. The project has them at its top level.
+/// The top-level folders of the project that a hand-out moves into `FRAMEWORK_FOLDER`.
 const IN_FRAMEWORK_FOLDER: [&str; 3] = ["grader", "harness", "serve"];
 
 /// The path in a hand-out of the project's file or folder `path`.
@@ -29,12 +29,12 @@ pub fn located(workspace: &Path, path: &str) -> String {
     if has_framework_folder(workspace) { in_hand_out(path) } else { path.to_owned() }
 }
 
-/// Whether `workspace` has the lab with its solution, and not a hand-out.
+/// Whether `workspace` is the full project with the reference solution, and not a hand-out.
 pub fn is_project(workspace: &Path) -> bool {
     workspace.join("handout/workspace.toml").exists()
 }
 
-/// Whether this file is none of the lab's, and none of the standard library's.
+/// Whether `file` belongs to neither the lab nor the standard library.
 pub fn is_of_submission(file: &str) -> bool {
     let folders: Vec<&str> = file.split(['/', '\\']).collect();
     let is_of_lab = |rest: &[&str]| {
@@ -49,7 +49,7 @@ pub fn is_of_submission(file: &str) -> bool {
 /// The languages whose lines a failure can quote: the extension of a file, and the keyword of a function.
 const LANGUAGES: [(&str, &str); 2] = [(".rs", "fn"), (".go", "func")];
 
-/// The keyword that begins a function in this file. `None` if the file is no source.
+/// The keyword that begins a function in `file`. `None` unless it is a Rust or Go file.
 pub(crate) fn function_keyword(file: &str) -> Option<&'static str> {
     LANGUAGES.iter().find(|(extension, _)| file.ends_with(extension)).map(|(_, keyword)| *keyword)
 }
@@ -62,8 +62,8 @@ pub fn are_of_one_crate(one: &str, other: &str) -> bool {
     one == other || crate_of(one) == crate_of(other)
 }
 
-/// Whether the harness or the scenarios of this very build have this file. The answer decides verdicts,
-/// so a submission's folder of the same name does not count.
+/// Whether `file` belongs to the harness or the scenarios of this build. Verdicts depend on the
+/// answer, so a folder of the same name inside a submission does not count.
 pub fn is_of_battery(file: &str) -> bool {
     is_in_battery_of(file!(), file)
 }

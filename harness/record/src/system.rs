@@ -9,7 +9,7 @@ use rustix::io::{Errno, retry_on_intr};
 use rustix::stdio::{dup2_stderr, dup2_stdin, dup2_stdout};
 use rustix::time::{ClockId, clock_gettime};
 
-/// Makes the descriptor of `stream`, which is stdin, stdout or stderr, lead to `file`.
+/// Redirects `stream`, which is stdin, stdout or stderr, to `file`.
 ///
 /// # Errors
 /// If the system refuses it, or if `stream` is none of the three.
@@ -23,7 +23,7 @@ pub fn redirect(stream: impl AsFd, file: impl AsFd) -> io::Result<()> {
     Ok(redirected?)
 }
 
-/// A file without a name. On Linux it is in memory, because a sandbox has no place to write to.
+/// Creates an anonymous file. On Linux it is in memory, because a sandbox has no writable folder.
 ///
 /// # Errors
 /// If the system refuses it.

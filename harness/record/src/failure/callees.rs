@@ -1,4 +1,4 @@
-//! Follows the calls of a line of Rust to the lines that can assign a field.
+//! Searches Rust source for the chain of calls from a line to the assignment of a field.
 //!
 //! The runtime sees only the line that borrows the state, such as `state.advance_commit_index()`. So this
 //! file reads the source, and finds each function by its name.
@@ -7,9 +7,10 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use super::excerpt::function_in;
 
-/// Longer chains of calls mostly come from two functions with the same name.
+/// The longest chain of calls that is followed. Longer ones mostly come from two functions with the
+/// same name.
 const DEPTH_MAX: usize = 5;
-/// The grader reads the source of any submission, so its work needs limits.
+/// Limits on the source that is read, because the grader runs this search on any submission.
 const FILES_MAX: usize = 100;
 const LINE_CHARS_MAX: usize = 200;
 /// The methods of the standard library that change a field.
@@ -22,17 +23,19 @@ pub(super) struct Functions(Vec<Function>);
 struct Function {
     name: String,
     file: String,
-    /// The number of the line with its name.
+    /// The number of the line that has the function's name.
     head: usize,
     /// The lines after that one, up to the next function, without their comments.
     body: Vec<String>,
 }
 
-/// The lines of one function that can assign the field, or that call a function which can.
+/// The lines of one function, as `file:line`, that can assign the field or call a function that
+/// can.
 pub(super) type Marks = Vec<String>;
 
 impl Functions {
-    /// Reads the crate that has the line `place`. It is empty unless that is Rust.
+    /// Reads the functions of the crate that contains the line `place`. Finds none unless that line
+    /// is Rust.
     pub(super) fn around(place: &str, read: &dyn Fn(&str) -> Option<String>) -> Self {
         let mut functions = Vec::new();
         let mut modules = Vec::new();
@@ -82,7 +85,7 @@ impl Functions {
         search.chain(function, line..body.len())
     }
 
-    /// The same from any line of a function with this name.
+    /// Like `chain_from_line`, but starts from any line of a function called `name`.
     pub(super) fn chain_from_function(&self, name: &str, field: &str) -> Vec<Marks> {
         let search = Search::new(self, field);
         let named = self.0.iter().enumerate().filter(|(_, function)| function.name == name);
@@ -97,7 +100,8 @@ struct Search<'a> {
     functions: &'a [Function],
     /// The names in the path of the field.
     names: Vec<&'a str>,
-    /// For the name of each function that can assign the field: the calls that this needs, and that function.
+    /// Maps the name of each function that can assign the field to the number of calls between it
+    /// and the assignment, and to its index in `functions`.
     distances: BTreeMap<&'a str, (usize, usize)>,
 }
 
@@ -131,7 +135,8 @@ impl<'a> Search<'a> {
         calls_in(line).into_iter().filter_map(|name| self.distances.get(name).copied()).min()
     }
 
-    /// The chain from these lines of a function. Each callee is nearer to the assignment, so it ends.
+    /// The chain of calls from these `lines` of a function. The recursion ends, because each callee
+    /// is nearer to the assignment than its caller.
     fn chain(&self, function: usize, lines: std::ops::Range<usize>) -> Vec<Marks> {
         let Function { file, head, body, .. } = &self.functions[function];
         let mut marked = Vec::from_iter(body.iter().enumerate().take(lines.end).skip(lines.start));
@@ -190,7 +195,8 @@ fn is_in_name(symbol: char) -> bool {
     symbol.is_alphanumeric() || symbol == '_'
 }
 
-/// The names before a parenthesis, and those after `::`, which a line may pass as a function.
+/// The functions that `line` may call: each name before a `(`, and each name after `::`, which may
+/// be a function that is passed as an argument.
 pub(super) fn calls_in(line: &str) -> BTreeSet<&str> {
     let called = line.split('(').rev().skip(1);
     let called = called.filter_map(|before| before.rsplit(|symbol| !is_in_name(symbol)).next());

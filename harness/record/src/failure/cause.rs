@@ -1,4 +1,4 @@
-//! Sorts failures by their causes, so that one bug reads as one, and two read as two.
+//! Groups failures by cause, so that a report shows one bug as one cause, and two bugs as two.
 //!
 //! The clearest [`Group`] is a cause. Each other group is listed below a cause that can explain it, or
 //! is a cause itself.
@@ -15,9 +15,9 @@ use super::kind::Identity;
 pub struct Cause {
     /// For example `rule C1: a committed entry is lost`.
     pub title: String,
-    /// The places of its failures in the list, in order. Those of its consequences are among them.
+    /// The indexes of its failures in the input list, in order. Includes those of its consequences.
     pub members: Vec<usize>,
-    /// The place of the failure to show.
+    /// The index of the failure to show as an example.
     pub example: usize,
     /// Its other symptoms.
     pub consequences: Vec<Consequence>,
@@ -26,17 +26,18 @@ pub struct Cause {
 /// Failures with another symptom, which may follow from a [`Cause`].
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Consequence {
-    /// Like the title of a cause.
+    /// A title in the same form as that of a cause.
     pub title: String,
-    /// The place of its clearest failure.
+    /// The index of its clearest failure in the input list.
     pub example: usize,
 }
 
-/// The causes of these failures: harm first, then those of the earlier labs, then safety before
-/// liveness, and then the clearest.
+/// Returns the causes of these failures, sorted: harm first, then earlier labs first, then safety
+/// before liveness, and then the clearest first.
 ///
-/// The example of a cause shows harm, violates safety and proves its rule, if any does. Then the one with
-/// the lowest `rank` is preferred, then one with the most common guess, and then the simplest.
+/// The example of a cause is preferably a failure that shows harm, violates safety and proves its
+/// rule. Ties go to the lowest `rank`, then to the most common guess, and then to the simplest
+/// failure.
 pub fn causes<R: Ord>(failures: &[&Failure], rank: impl Fn(usize) -> R) -> Vec<Cause> {
     let mut groups = groups(failures, rank);
     groups.sort_by_key(|group| {

@@ -2,7 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
-/// A field has got another value. All texts come from the submission.
+/// A change to the value of a field. All strings come from the submission.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct FieldChange {
@@ -12,13 +12,13 @@ pub struct FieldChange {
     pub before: String,
     /// Its new value, shortened.
     pub after: String,
-    /// The line that has changed it, or has called the function that did, as `file:line`.
+    /// The line that changed the field, or that called the function that did, as `file:line`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub source: Option<String>,
 }
 
 impl FieldChange {
-    /// Whether its field is the one with this path, is a part of it, or contains it.
+    /// Whether the changed field is the field at `path`, is part of it, or contains it.
     pub fn overlaps(&self, path: &str) -> bool {
         let is_within = |inner: &str, outer: &str| {
             inner.strip_prefix(outer).is_some_and(|it| it.is_empty() || it.starts_with(['.', '[']))

@@ -5,11 +5,13 @@
 use std::ops::Range;
 
 const LINES_MAX: usize = 120;
-/// The lines after a release often act on the decision, so a rest of this length is shown too.
+/// If the function ends within this many lines after the unlock, they are shown too: they often act
+/// on what was decided under the lock.
 const REST_MAX: usize = 10;
 
-/// The indexes of the lines from the last lock up to `at`, and on to the release of that lock. `head` is
-/// the first line of the function. One that takes no lock runs under its caller's, so all of it counts.
+/// Returns the indexes of the lines from the last lock before `at` to the release of that lock.
+/// `head` is the first line of the function. A function that takes no lock runs under its caller's
+/// lock, so all of its lines are returned.
 pub(super) fn around(lines: &[&str], head: usize, at: usize) -> Range<usize> {
     let end = end_of_function(lines, head).max(at);
     let (first, last) = match (head..=at).rfind(|it| takes_lock(lines[*it])) {
@@ -30,7 +32,8 @@ fn end_of_function(lines: &[&str], head: usize) -> usize {
     first_line(lines, head, |line, depth| depth <= 0 && code(line).contains('}'))
 }
 
-/// `is_it` gets each line from `first` on, and the number of blocks that are open after it.
+/// Returns the first line from `first` on that satisfies `is_it`, or else the last line. `is_it`
+/// gets the line and the number of blocks that are open after it.
 fn first_line(lines: &[&str], first: usize, is_it: impl Fn(&str, isize) -> bool) -> usize {
     let mut depth = 0;
     for (index, line) in lines.iter().enumerate().skip(first) {

@@ -11,7 +11,7 @@ use super::minor::Minor;
 use crate::Outcome;
 use crate::places::function_keyword;
 
-/// Everything that the lab says about a run that did not pass.
+/// Everything that the lab reports about a run that did not pass.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct Failure {
@@ -19,14 +19,15 @@ pub struct Failure {
     pub test: String,
     /// The verdict.
     pub outcome: Outcome,
-    /// The way in which it has failed. `None` in the results of releases before 0.9.
+    /// The way in which the run failed. `None` in the results of releases before 0.9.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub kind: Option<FailureKind>,
     /// The visible effect, without a guess at its cause.
     pub symptom: String,
-    /// The name of the symptoms that one bug shows in turn, if this is one of them. No text shows it.
+    /// The family of the symptom, if it has one. A family is a set of symptoms that one bug can
+    /// show, and a report groups them as one cause. The name is never printed.
     pub family: Option<String>,
-    /// The symptom of the earlier violation from which it has followed.
+    /// The symptom of the earlier violation that caused this failure.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub origin: Option<String>,
     /// The kind of that violation.
@@ -41,29 +42,30 @@ pub struct Failure {
     /// The kinds of faults that have happened in the run.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub faults: Vec<FaultKind>,
-    /// Whether it began with a wrong step, and not with a lack of progress.
+    /// Whether the failure began with a safety violation, and not with a lack of progress.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub is_safety: bool,
     /// The rule that the run proves to be broken.
     pub broken: Option<RuleText>,
-    /// The reason why its points are capped. `None` if it costs them in full.
+    /// Why the failure is minor, which caps its penalty. `None` if it costs the full points.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub minor: Option<Minor>,
     /// The facts that contradict each other, one line each.
     pub facts: Vec<Fact>,
-    /// The events that led to it, in their order, each with its line of the submission.
+    /// The events that led to the failure, in order, each with its line of the submission.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub trail: Vec<Fact>,
-    /// These lines, as `file:line`. The one that is closest to the bug comes first.
+    /// The lines of the trail, as `file:line`. The one that is closest to the bug comes first.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub focus: Vec<String>,
     /// The line at which the real state became wrong, if an invariant shows that. The trail begins there.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub wrong_write: Option<String>,
-    /// The source around the most telling of these lines. See [`Failure::quote`].
+    /// The source around the most relevant of these lines. See [`Failure::quote`].
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub code: Vec<Excerpt>,
-    /// Whether the code shows its state, so that the trail has the effect of each step.
+    /// Whether the submission shows its state to the harness, so that the trail has the effect of
+    /// each step.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub has_state: bool,
     /// The parts of the servers' state that the report lacks, each with the reason.
@@ -71,11 +73,11 @@ pub struct Failure {
     pub state_gaps: Vec<String>,
     /// The violations of the same run that did not fail it.
     pub earlier: Vec<EarlierViolation>,
-    /// The number of drawn steps before those in `steps`.
+    /// The number of random steps that came before those in `steps`.
     pub steps_left_out: usize,
-    /// The last drawn steps of a randomized test.
+    /// The last random steps, such as faults, of a randomized test.
     pub steps: Vec<Step>,
-    /// The way of the shard that the failure is about.
+    /// The history of the shard that the failure is about, as lines of text.
     pub shard: Vec<String>,
     /// The history of the voters, if they can change.
     #[serde(skip_serializing_if = "Vec::is_empty")]
@@ -88,24 +90,25 @@ pub struct Failure {
     pub locks: Vec<String>,
     /// The notes that belong to every verdict of this run, except for warnings.
     pub remarks: Vec<String>,
-    /// Why a missed limit counts under the real clock.
+    /// Why a missed limit counts as a failure although the run used the real clock.
     pub late: Option<String>,
     /// Other rules that may be broken, the likeliest first.
     pub guesses: Vec<RuleText>,
-    /// The IDs of all rules whose violation can have this symptom. They tell which failures belong
-    /// together, and no text shows them.
+    /// The IDs of all rules whose violation can have this symptom. They are used to group failures,
+    /// and are never printed.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub suspects: Vec<String>,
-    /// The number of reasons for its first guess. A strong one counts twice.
+    /// How well the first guess is supported: the number of sources (trail, symptom, test) that
+    /// point to it, plus one for a strong reason.
     pub clarity: u32,
-    /// The number of things in the run that may distract from the bug: restarts, snapshots, drawn
-    /// faults, and unusual parameters.
+    /// How many of four distractions from the bug the run has: restarts, snapshots, random faults,
+    /// and unusual parameters.
     pub circumstance_count: usize,
     /// Advice.
     pub hint: Option<Hint>,
     /// The end of the output of a process that died, below a line that describes it.
     pub output: Vec<String>,
-    /// The meaning of the verdict, if it is not a failure of a check.
+    /// An explanation of the verdict, unless the verdict comes from a failed check.
     pub means: Option<String>,
 }
 
@@ -114,7 +117,7 @@ pub struct Failure {
 pub struct RuleText {
     /// Its ID, such as `C4`.
     pub id: String,
-    /// Its sentence.
+    /// The text of the rule.
     pub text: String,
     /// For a guess: the fact of this run that points to it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -125,11 +128,11 @@ pub struct RuleText {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct Fact {
-    /// Its part in the evidence.
+    /// The role of this fact in the evidence.
     pub kind: FactKind,
     /// The sentence.
     pub words: String,
-    /// The server that it is about, as its place among all servers of the run.
+    /// The server that the fact is about, as an index among all servers of the run.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub server: Option<usize>,
     /// The client that it is about.
@@ -141,19 +144,20 @@ pub struct Fact {
     /// The line of the submission that it is about, as `file:line`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub source: Option<String>,
-    /// For a frame: the function, with its path. In a trail: the function that has `source`.
+    /// For a stack frame: the function, with its path. In a trail: the function that contains
+    /// `source`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub function: Option<String>,
-    /// How that line belongs to the sentence.
+    /// How `source` relates to the event that the sentence describes.
     #[serde(skip_serializing_if = "Link::is_direct")]
     pub link: Link,
-    /// The fields that this step has changed, the most telling first.
+    /// The fields that this step has changed, the most relevant first.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub changes: Vec<FieldChange>,
-    /// The number of its further changes.
+    /// The number of changes that are left out of `changes`.
     #[serde(skip_serializing_if = "is_zero")]
     pub changes_left_out: usize,
-    /// For Go: the numbers of the lines that have run in this step, by their files.
+    /// For Go: the numbers of the lines that ran in this step, by file.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     pub lines_run: BTreeMap<String, Vec<usize>>,
     /// The function in which this step has begun.
@@ -167,7 +171,7 @@ pub struct Fact {
 pub enum Beginning {
     /// A handler, or a method that the test has called.
     Method(String),
-    /// The function with this line, which has waited for a reply or a timer.
+    /// The function that contains this line, where it waited for a reply or a timer.
     Line(String),
 }
 
@@ -175,8 +179,8 @@ fn is_zero(count: &usize) -> bool {
     *count == 0
 }
 
-/// How the line of a [`Fact`] belongs to its sentence. The battery sees only calls of the lab's crates,
-/// so it often knows only a line near the event.
+/// How the source line of a [`Fact`] relates to its event. The battery sees only calls into the
+/// lab's crates, so it often knows only a line near the event.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Link {
@@ -195,7 +199,7 @@ impl Link {
     }
 }
 
-/// The part of a [`Fact`] in the evidence.
+/// The role of a [`Fact`] in the evidence.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum FactKind {
@@ -216,13 +220,14 @@ impl Fact {
         Self { kind, words: text.into(), ..Self::default() }
     }
 
-    /// A fact about the first line of code that its words name, as in "at raft/src/log.rs:7:9".
+    /// Makes a fact whose `source` is the first line of code that `text` names, as in "at
+    /// raft/src/log.rs:7:9".
     pub fn citing(kind: FactKind, text: &str) -> Self {
         let source = text.split_whitespace().find_map(|word| {
             let mut splits = word.match_indices(':').map(|(at, _)| (&word[..at], &word[at + 1..]));
             let (file, rest) = splits.find(|(file, _)| function_keyword(file).is_some())?;
             let line = rest.split(|symbol: char| !symbol.is_ascii_digit()).next()?;
-            // A thread without a name is called `log.rs:7`, which is no path.
+            // An unnamed thread has a name such as `log.rs:7`, so a real place must have a folder.
             let is_place = !line.is_empty() && file.contains(['/', '\\']);
             is_place.then(|| format!("{}:{line}", file.replace('\\', "/")))
         });
@@ -244,20 +249,20 @@ pub struct EarlierViolation {
     pub facts: Vec<Fact>,
 }
 
-/// A fault, or another step that the seed has drawn.
+/// A fault, or another step that was chosen at random from the seed.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Step {
-    /// Its beginning.
+    /// The time at which the step began.
     pub at_us: u64,
-    /// Its action, in words.
+    /// A description of the step.
     pub words: String,
 }
 
 /// Advice for the reader.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Hint {
-    /// Names the advice, so that a report for another language can have its own: the ID of a rule, the
-    /// name of a violation, or a name that the trail has given it.
+    /// Identifies the advice, so that a report for another language can replace it. This is the ID
+    /// of a rule, the name of a violation, or a name that the trail has chosen.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub id: Option<String>,
     /// The ID of the rule that it belongs to.
@@ -266,7 +271,7 @@ pub struct Hint {
     pub words: String,
 }
 
-/// The limits of a failure in a record. JSON needs up to six bytes for one byte of text.
+/// The size limits of a failure in a record. JSON needs up to six bytes for one byte of text.
 const TEXT_BYTES_MAX: usize = 24_000;
 const LINE_BYTES_MAX: usize = 2_000;
 const FACTS_MAX: usize = 120;
@@ -278,7 +283,7 @@ impl Failure {
     /// The family of the failures that show missing code. No other bug explains them.
     pub const UNWRITTEN: &str = "a method is not written";
 
-    /// A failure that has only its first line.
+    /// Makes a failure with only the fields of its headline.
     pub fn new(test: impl Into<String>, outcome: Outcome, symptom: impl Into<String>) -> Self {
         Self { test: test.into(), outcome, symptom: symptom.into(), ..Self::default() }
     }
@@ -288,7 +293,7 @@ impl Failure {
         self.broken.as_ref().map(|rule| rule.id.as_str())
     }
 
-    /// The symptom of the earliest violation that has led to it, or else its own.
+    /// The symptom of the earlier violation that caused this failure, or else the failure's own.
     pub fn first_symptom(&self) -> &str {
         self.origin.as_ref().unwrap_or(&self.symptom)
     }
@@ -298,7 +303,8 @@ impl Failure {
         self.guesses.first().map(|rule| rule.id.as_str())
     }
 
-    /// Calls `change` for each text. The short ones come first.
+    /// Calls `change` for each string. Names and other short strings come first, so that `shorten`
+    /// cuts them last.
     pub fn change_texts(&mut self, mut change: impl FnMut(&mut String)) {
         self.change_names(&mut change);
         self.change_sentences(&mut change);
@@ -368,7 +374,7 @@ impl Failure {
         self.trail.iter_mut().chain(&mut self.facts).chain(of_earlier)
     }
 
-    /// Cuts it down to the size that a record allows.
+    /// Cuts the failure down to the size that a record allows.
     pub(crate) fn shorten(&mut self) {
         let whole = self.clone();
         self.facts.truncate(FACTS_MAX);

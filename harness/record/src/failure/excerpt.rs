@@ -11,7 +11,7 @@ use crate::places::function_keyword;
 
 const LINES_BEFORE: usize = 1;
 const LINES_AFTER: usize = 3;
-/// The lines before a panic should have prevented it.
+/// A panic gets more lines before it, because those lines should have prevented it.
 const LINES_BEFORE_PANIC: usize = 11;
 const CHARS_MAX: usize = 100;
 
@@ -19,7 +19,7 @@ const CHARS_MAX: usize = 100;
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct Excerpt {
-    /// The line that it is about, as `file:line`.
+    /// The line that the excerpt is about, as `file:line`.
     pub place: String,
     /// The last function that begins before that line.
     pub function: Option<String>,
@@ -27,16 +27,18 @@ pub struct Excerpt {
     pub first: usize,
     /// The lines, without their common indentation.
     pub lines: Vec<String>,
-    /// The numbers of the lines that have changed the state. They get the mark in the place of `place`.
+    /// The numbers of the lines that have changed the state. If there are any, they are marked
+    /// instead of `place`.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub marked: Vec<usize>,
     /// The numbers of the lines that the terminal leaves out.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub omitted: Vec<usize>,
-    /// Whether those include all lines that have not run.
+    /// Whether `omitted` includes every line that did not run.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub is_path: bool,
-    /// If the calls in the source have led here: the field that the marked lines can change.
+    /// The field that the marked lines can change, if the excerpt was found by following calls in
+    /// the source.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub field: Option<String>,
 }
@@ -50,19 +52,20 @@ impl Excerpt {
         })
     }
 
-    /// The same for the lines of its function that lead up to it.
+    /// Like `of`, but takes the lines of the function that lead up to `place`.
     pub(super) fn up_to(place: &str, read: impl Fn(&str) -> Option<String>) -> Option<Self> {
         Self::select(place, read, |_, head, at| {
             at.saturating_sub(LINES_BEFORE_PANIC).max(head)..at + 1
         })
     }
 
-    /// The same for the whole critical section with that line.
+    /// Like `of`, but takes the whole critical section that contains `place`.
     pub fn of_critical_section(place: &str, read: impl Fn(&str) -> Option<String>) -> Option<Self> {
         Self::select(place, read, critical_section::around)
     }
 
-    /// `range` gets the lines of the file, the index at which the function begins, and that of `place`.
+    /// Makes an excerpt of the lines that `range` selects. `range` gets the lines of the file, the
+    /// index of the function's first line, and the index of `place`.
     fn select(
         place: &str,
         read: impl Fn(&str) -> Option<String>,
@@ -95,12 +98,12 @@ impl Excerpt {
         })
     }
 
-    /// The number of the line that it is about.
+    /// The line number of `self.place`.
     pub fn number(&self) -> Option<usize> {
         self.place.rsplit_once(':')?.1.parse().ok()
     }
 
-    /// The number of the line `place`, if it has that line.
+    /// The line number of `place`, if the excerpt contains that line.
     pub fn number_of(&self, place: &str) -> Option<usize> {
         let (file, number) = place.rsplit_once(':')?;
         let number = number.parse().ok()?;
@@ -108,7 +111,7 @@ impl Excerpt {
         is_here.then_some(number)
     }
 
-    /// The source of the line that it is about.
+    /// The source text of the line `self.place`.
     pub(super) fn own_line(&self) -> Option<&str> {
         Some(self.line(self.number()?))
     }
@@ -125,24 +128,25 @@ impl Excerpt {
         }
     }
 
-    /// Omits the lines that are not among those that have `run`, by their files.
+    /// Omits the lines that did not run. `run` has the numbers of those that did, by file.
     pub(super) fn keep_path(&mut self, run: &BTreeMap<String, Vec<usize>>) {
         let Some(run) = self.place.rsplit_once(':').and_then(|(file, _)| run.get(file)) else {
             return;
         };
-        // A step can lead to a line that has run in the step before it.
+        // The excerpt's own line may have run in the previous step. Then nothing is omitted.
         if self.number().is_some_and(|number| run.contains(&number)) {
             self.omitted = self.numbers().filter(|number| !run.contains(number)).collect();
             self.is_path = true;
         }
     }
 
-    /// The source of the line with this number. Empty if it has no such line.
+    /// The source of the line with this number. Empty if the excerpt has no such line.
     pub(super) fn line(&self, number: usize) -> &str {
         number.checked_sub(self.first).and_then(|index| self.lines.get(index)).map_or("", |it| it)
     }
 
-    /// The part of it that `shown` lacks. `None` if that has its own line.
+    /// Removes the lines that overlap with `shown`. Returns `None` if `shown` already contains the
+    /// line that this excerpt is about.
     pub(super) fn without(mut self, shown: &Self) -> Option<Self> {
         let [file, other_file] = [&self, shown].map(|it| it.place.rsplit_once(':').unzip().0);
         if file != other_file {
@@ -166,7 +170,7 @@ impl Excerpt {
 pub(super) fn function_in(line: &str, keyword: &str) -> Option<String> {
     let code = line.split("//").next()?;
     let name = match code.strip_prefix(keyword).map(str::trim_start) {
-        // A method of Go has its receiver first. A closure never begins a line.
+        // A Go method has its receiver before its name. A closure never begins a line.
         Some(rest) if rest.starts_with('(') => rest.split_once(')')?.1.trim_start(),
         _ => code.split_whitespace().skip_while(|word| *word != keyword).nth(1)?,
     };

@@ -1,5 +1,5 @@
-//! The failures that point to the same write or rule, or else look the same; and which of them can follow from
-//! which.
+//! Groups failures that point to the same wrong write or the same rule, or else have the same
+//! symptom. Also decides whether the bug behind one group can explain another group.
 
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
@@ -12,16 +12,16 @@ enum Key<'a> {
     /// The line at which the state became wrong.
     Write(&'a str),
     Rule(&'a str),
-    /// A symptom, or its family. That of a panic also has its file.
+    /// A symptom or its family, and for a panic also its file.
     Symptom(Identity<'a>, Option<&'a str>),
 }
 
 pub(super) struct Group<'a> {
-    /// The places of its failures in the list.
+    /// The indexes of its failures in the input list.
     pub(super) places: Vec<usize>,
     members: Vec<&'a Failure>,
     pub(super) clearest: &'a Failure,
-    /// The place of the clearest one.
+    /// The index of the clearest failure in the input list.
     pub(super) example: usize,
 }
 
@@ -49,7 +49,7 @@ pub(super) fn groups<'a, R: Ord>(
     keyed.into_iter().filter_map(|(_, places)| Group::new(places, failures, &rank)).collect()
 }
 
-/// The proven rule, or a guess that has more than one weak reason.
+/// The proven rule, or else the first guess if it has a strong reason or several weak ones.
 fn founded_rule(failure: &Failure) -> Option<&str> {
     let guess = if 1 < failure.clarity { failure.first_guess() } else { None };
     failure.rule().or(guess)
@@ -59,7 +59,7 @@ fn symptom_of(failure: &Failure) -> Identity<'_> {
     failure.family.as_deref().map_or(failure.identity(), Identity::Family)
 }
 
-/// The file and the function of each excerpt. The first is the one to which it leads.
+/// The file and the function of each excerpt, starting with the one that the failure points to.
 fn functions_of(failure: &Failure) -> impl Iterator<Item = (&str, &str)> {
     failure
         .code
@@ -67,13 +67,13 @@ fn functions_of(failure: &Failure) -> impl Iterator<Item = (&str, &str)> {
         .filter_map(|it| Some((it.place.rsplit_once(':')?.0, it.function.as_deref()?)))
 }
 
-/// The lines of evidence that a reader must follow.
+/// The number of lines of evidence that a reader must follow.
 fn line_count(failure: &Failure) -> usize {
     let quoted: usize = failure.code.iter().map(|it| it.lines.len()).sum();
     failure.facts.len() + failure.trail.len() + failure.steps.len() + quoted
 }
 
-/// The number of its lab, with which the name of its test begins.
+/// The number of the failure's lab, which is the first digit of the test's name.
 fn lab_of(failure: &Failure) -> u32 {
     failure.test.chars().next().and_then(|first| first.to_digit(10)).unwrap_or(u32::MAX)
 }
@@ -85,7 +85,7 @@ impl<'a> Group<'a> {
         rank: impl Fn(usize) -> R,
     ) -> Option<Self> {
         let members: Vec<&Failure> = places.iter().map(|place| failures[*place]).collect();
-        // A failure after an earlier violation has guesses about both.
+        // A failure with an earlier violation has guesses about both, so it gets no vote.
         let mut votes = BTreeMap::<Option<&str>, usize>::new();
         for failure in members.iter().filter(|it| it.earlier.is_empty()) {
             *votes.entry(failure.first_guess()).or_default() += 1;
@@ -145,7 +145,8 @@ impl<'a> Group<'a> {
         self.members.iter().filter_map(|failure| functions_of(failure).next()).collect()
     }
 
-    /// An unproven guess may blame the last write, although the step after it was wrong.
+    /// Whether any failure quotes one of `functions` in its first two excerpts. The second one
+    /// counts because an unproven guess may blame the last write when the step after it was wrong.
     fn quotes_any(&self, functions: &BTreeSet<(&str, &str)>) -> bool {
         self.members
             .iter()
@@ -168,7 +169,7 @@ impl<'a> Group<'a> {
         if self.is_of_controller() && clearer.is_of_groups()
             || self.is_of_groups() && clearer.is_of_controller()
         {
-            // They have the rules of lab 3 in common, but no code.
+            // The controller and the shard groups share the rules of lab 3, but no code.
             return false;
         }
         if self.clearest.wrong_write.is_some() && clearer.clearest.wrong_write.is_some() {
@@ -182,7 +183,7 @@ impl<'a> Group<'a> {
         if self.clearest.broken.is_some() || lacks_method {
             return false;
         }
-        // A lack of progress explains no wrong result.
+        // A liveness failure cannot explain a safety violation.
         if self.clearest.is_safety && !self.is_minor() && !clearer.clearest.is_safety {
             return false;
         }
@@ -195,7 +196,7 @@ impl<'a> Group<'a> {
         let is_founded = self.members.iter().any(|failure| founded_rule(failure).is_some());
         let looks_the_same =
             self.symptoms().is_subset(&clearer.symptoms()) && self.quotes_any(&clearer.functions());
-        // With many seeds, a bug now and then shows in an unusual way.
+        // Over many seeds, one bug occasionally fails the same test with an unusual symptom.
         let is_stray = self.tests().is_subset(&clearer.tests());
         is_related && (!is_founded || looks_the_same || is_stray)
     }

@@ -1,4 +1,5 @@
-//! The parts of a failure by which programs decide. Its sentences are for people, and may change.
+//! The fields of a failure that programs base decisions on. A failure's sentences are only for
+//! people, and may change.
 
 use serde::{Deserialize, Serialize};
 
@@ -12,7 +13,7 @@ pub enum FailureKind {
     Violation(String),
     /// The code under test has panicked.
     Panic,
-    /// It has panicked in a placeholder for missing code.
+    /// The code under test has panicked in a placeholder for missing code.
     UnwrittenCode,
     /// Threads wait for each other in a cycle.
     DeadlockCycle,
@@ -52,10 +53,10 @@ pub enum FailureKind {
     LabError,
 }
 
-/// A parameter that the seed has moved from its ordinary value.
+/// A parameter to which the seed has given an unusual value.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Parameter {
-    /// Its name in the table on the page of its lab.
+    /// Its name in the table of parameters on its lab's page.
     pub name: String,
     /// Its value in this run.
     pub value: u64,
@@ -75,12 +76,12 @@ pub enum FaultKind {
     Duplicate,
 }
 
-/// Two failures with the same identity have gone wrong in the same way.
+/// What went wrong in a failure. Two failures with the same identity have failed in the same way.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Identity<'a> {
     Kind(&'a FailureKind),
     Family(&'a str),
-    /// Releases before 0.9 stored no kind.
+    /// The fallback for results of releases before 0.9, which stored no kind.
     Symptom(&'a str),
 }
 
@@ -110,7 +111,7 @@ impl Failure {
         }
     }
 
-    /// The line at which it has panicked, or else the first line that its facts name.
+    /// The line of the panic, or else the first line that the facts name.
     pub fn place(&self) -> Option<&str> {
         let of_facts = self.facts.iter().find_map(|fact| fact.source.as_deref());
         self.panicked_at.as_deref().or(of_facts)
@@ -120,7 +121,7 @@ impl Failure {
         Identity::new(self.kind.as_ref(), &self.symptom)
     }
 
-    /// The identity of the earlier violation from which it has followed.
+    /// The identity of the earlier violation that caused this failure.
     pub(super) fn origin_identity(&self) -> Option<Identity<'_>> {
         Some(Identity::new(self.origin_kind.as_ref(), self.origin.as_ref()?))
     }

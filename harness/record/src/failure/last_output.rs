@@ -1,9 +1,10 @@
-//! Reads what the runtime prints about a run that may never send its record.
+//! Parses the messages that the runtime prints when a run may die or hang without sending its
+//! record.
 
 use super::data::{Fact, FactKind, Failure};
 use super::kind::FailureKind;
 
-/// The beginnings of its messages, each with its kind and its symptom.
+/// The start of each such message, with the failure kind and the symptom that it stands for.
 const MESSAGES: [(&str, FailureKind, &str); 2] = [
     (
         "a lab thread reaches no scheduling point",
@@ -15,15 +16,15 @@ const MESSAGES: [(&str, FailureKind, &str); 2] = [
 const LINES_MAX: usize = 12;
 const CHARS_MAX: usize = 200;
 
-/// The words in which the engine last named a loop that polls without a sleep, if `output` has any.
+/// The runtime's last notice in `output` about a loop that polls without sleeping, if there is one.
 pub fn busy_loop_notice(output: &str) -> Option<String> {
     let notice = output[output.rfind("labrt: no pause in ")?..].strip_prefix("labrt: ")?;
     Some(notice.lines().next()?.chars().take(CHARS_MAX).collect())
 }
 
 impl Failure {
-    /// If the `output` of a dead process ends with such a message, it becomes the symptom and the
-    /// facts. Returns where the message begins.
+    /// If the `output` of a dead process ends with one of the runtime's messages, takes the kind,
+    /// the symptom and the facts from it. Returns the offset at which the message begins.
     ///
     /// A submission can print the same text. That changes no verdict.
     pub fn take_last_output(&mut self, output: &str) -> Option<usize> {

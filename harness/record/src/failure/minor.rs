@@ -1,10 +1,12 @@
-//! Failures that show no harm by the submission's own servers. Their points are capped for each rule.
+//! Minor failures: those in which the submission's own servers caused no harm. Their penalty is
+//! capped for each rule.
 
 use std::collections::BTreeSet;
 
 use serde::{Deserialize, Serialize};
 
-/// The points that the minor failures of one rule cost at most, unless the points file says otherwise.
+/// The most points that the minor failures of one rule can cost, unless the points file sets
+/// another cap.
 pub const DEFAULT_MINOR_CAP: u32 = 2;
 
 /// The reason why a failure is minor.
@@ -26,7 +28,7 @@ pub enum MinorKind {
     Latent,
     /// A deviation from the paper or the guide, with no known harm.
     Deviation,
-    /// A missed limit that no classic test has set.
+    /// The run missed a limit that none of the classic tests sets.
     Limit,
     /// Any failure against scripted peers.
     Scripted,
@@ -49,10 +51,11 @@ impl Minor {
     }
 }
 
-/// Sorts failures into groups that share one cap. A group has their places in the list, in order.
+/// Groups failures that share one cap. Each group lists the indexes of its failures, in order.
 ///
-/// One behaviour can have symptoms with different likeliest rules. So the rule that can explain most
-/// symptoms takes them all, and so on with the rest. Any rule can explain a failure that names none.
+/// One bug can have symptoms with different likeliest rules. So the grouping is greedy: the rule
+/// that explains the most symptoms takes all of them, and the rest is grouped in the same way. Any
+/// rule can explain a failure that names none.
 pub fn shared_caps(failures: &[&Minor]) -> Vec<Vec<usize>> {
     let mut rest = Vec::from_iter(0..failures.len());
     let mut groups = Vec::new();

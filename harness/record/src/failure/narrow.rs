@@ -3,13 +3,14 @@
 use super::critical_section::code;
 use super::excerpt::Excerpt;
 
-/// A line that begins with one of these decides what runs next.
+/// The keywords that begin a line of control flow.
 const BRANCHES: [&str; 11] =
     ["if", "else", "while", "for", "match", "switch", "case", "return", "break", "continue", "go"];
 
 impl Excerpt {
-    /// Omits all but `count` lines, and returns the number of those that stay. The lines that do nothing
-    /// go first, and then those that are far from a mark, or else from the end.
+    /// Omits all but `count` lines, and returns the number of lines that stay. Lines that do
+    /// nothing are dropped first, then those farthest from a marked line, or from the end if none
+    /// is marked.
     pub(super) fn narrow(&mut self, count: usize) -> usize {
         let shown_count = self.shown().count();
         if shown_count <= count {
@@ -23,7 +24,8 @@ impl Excerpt {
         }
         let mut ranked = Vec::from_iter(statements.into_iter().enumerate());
         ranked.sort_by_key(|(place, number)| {
-            // The conditions that lead to a change come before it.
+            // Lines before a mark count as nearer, because they have the conditions that lead to
+            // it.
             let to = |mark: &usize| if place < mark { mark - place } else { 2 * (place - mark) };
             let distance = marks.iter().map(to).min().unwrap_or(0);
             if is_branch(self.line(*number)) { distance } else { 2 * distance }
@@ -44,13 +46,14 @@ impl Excerpt {
     }
 }
 
-/// Whether this is more than a blank line, a comment, the end of a block, or a message for a log.
+/// Whether `line` is more than a blank line, a comment, the end of a block, or a logging call.
 pub(super) fn is_statement(line: &str) -> bool {
     let code = code(line);
     !code.chars().all(|symbol| "})];,".contains(symbol)) && !is_message(code)
 }
 
-/// A call with a sentence among its arguments, whose result is not used.
+/// Whether `code` looks like a logging call: it has a string with a space in it, and its result is
+/// not used.
 fn is_message(code: &str) -> bool {
     let Some((callee, arguments)) = code.split_once('(') else { return false };
     let has_sentence = arguments.split('"').nth(1).is_some_and(|text| text.contains(' '));

@@ -1,4 +1,4 @@
-//! The things that a run says besides its verdict.
+//! The notes that a run reports in addition to its verdict.
 
 use std::fmt;
 
@@ -20,9 +20,9 @@ pub enum Note {
         symptom: String,
         /// The rule that it proves to be broken.
         rule: Option<String>,
-        /// A targeted test that fails for it.
+        /// A targeted test that this violation can fail.
         test: Option<String>,
-        /// Whether the randomized tests fail for it.
+        /// Whether this violation can fail the randomized tests.
         is_hazard: bool,
     },
     /// The checkers could not read some messages.
@@ -34,9 +34,9 @@ pub enum Note {
     },
     /// The runtime has seen something suspicious, such as a wait under a lock.
     Runtime {
-        /// The finding. It is the same in each run.
+        /// The finding, without any detail that differs from run to run.
         words: String,
-        /// Its thread and time in this run.
+        /// The thread and the time of the finding in this run.
         occasion: String,
         /// The rule that it breaks.
         #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -59,7 +59,8 @@ impl Note {
         Self::Remark { words: text.into() }
     }
 
-    /// Its words without the parts that differ from run to run. A report shows each gist once.
+    /// The text of the note without the parts that differ from run to run. A report shows each gist
+    /// once.
     pub fn gist(&self) -> String {
         match self {
             Self::Runtime { words: text, .. } => text.clone(),
@@ -67,7 +68,7 @@ impl Note {
         }
     }
 
-    /// The words of a warning, without a label.
+    /// The text of a warning, without the prefix `warning:`. `None` for any other note.
     pub fn as_warning(&self) -> Option<String> {
         let Self::Warning { symptom, rule, test, is_hazard, .. } = self else { return None };
         let title = with_rule(symptom, rule.as_deref());
@@ -79,14 +80,14 @@ impl Note {
         })
     }
 
-    /// Cuts it down to the size that a record allows.
+    /// Cuts the note down to the size that a record allows.
     pub(crate) fn shorten(&mut self) {
         let mut text = self.to_string();
         if text.len() <= BYTES_MAX {
             return;
         }
         match self {
-            // A submission chooses the names in this reason. A long one must not hide the rules.
+            // The submission chooses the names in `why`, and a long one must not hide the rules.
             Self::ChecksOff { why, .. } => cut(why, BYTES_MAX),
             _ => {
                 cut(&mut text, BYTES_MAX);

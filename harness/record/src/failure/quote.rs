@@ -7,14 +7,16 @@ use super::step_source::excerpts_of;
 
 /// The text of a failure quotes at most this many places.
 const EXCERPTS_MAX: usize = 3;
-/// It quotes this many calls of a panic, so that the step before it has room.
+/// The most stack frames of a panic that are quoted, so that the step before the panic has room
+/// too.
 const FRAMES_MAX: usize = 2;
-/// After this many lines, it quotes no third place.
+/// If two excerpts already have this many lines, no third one is quoted.
 const ENOUGH_LINES: usize = 50;
-/// If the trail shows the effects of its steps, it quotes only this many lines: in all, and of one place.
+/// If the trail shows the effects of its steps, fewer lines are quoted: at most this many in total,
+/// and `FEW_LINES_EACH` in one excerpt.
 const FEW_LINES: usize = 21;
 const FEW_LINES_EACH: usize = 13;
-/// Fewer lines are not worth another place.
+/// An excerpt is dropped if there is room for fewer lines than this.
 const LINES_MIN: usize = 4;
 /// Each callee gets up to this many lines, because the bug is as likely there as in its caller.
 const CALLEE_LINES: usize = 7;
@@ -35,7 +37,8 @@ impl Failure {
         }
         let sections = places.into_iter().flat_map(|it| self.sections(it, &read));
         let cited = self.cited_lines(&read);
-        // A panic only shows that the state is wrong.
+        // If a wrong write is known, it is quoted first: a panic only shows that the state is
+        // wrong.
         let excerpts: Box<dyn Iterator<Item = Excerpt>> = if self.wrong_write.is_some() {
             Box::new(sections.chain(cited))
         } else {
@@ -54,7 +57,8 @@ impl Failure {
         self.narrow_code();
     }
 
-    /// The lines that the facts name. The one in focus comes first.
+    /// Excerpts of the lines that the facts name. A panic keeps the order of its stack. Otherwise
+    /// the first line of `focus` comes first.
     fn cited_lines(&self, read: impl Fn(&str) -> Option<String>) -> Vec<Excerpt> {
         let mut places = Vec::from_iter(self.facts.iter().filter_map(|it| it.source.as_ref()));
         places.dedup();
@@ -66,7 +70,7 @@ impl Failure {
         places.into_iter().filter_map(|place| Excerpt::of(place, &read)).collect()
     }
 
-    /// The lines that have led to this call on the stack of a panic.
+    /// An excerpt of the lines that lead up to `place`, which is a frame on the stack of a panic.
     fn frame(&self, place: &str, read: impl Fn(&str) -> Option<String>) -> Option<Excerpt> {
         let mut excerpt = Excerpt::up_to(place, read)?;
         excerpt.marked.extend(excerpt.number());
@@ -76,7 +80,8 @@ impl Failure {
         Some(excerpt)
     }
 
-    /// The source of the step that has passed the line `place`. `read` is as for [`Excerpt::of`].
+    /// The excerpts for the step of the trail whose source line is `place`. `read` is as for
+    /// [`Excerpt::of`].
     pub fn sections(&self, place: &str, read: impl Fn(&str) -> Option<String>) -> Vec<Excerpt> {
         let steps = || self.trail.iter().filter(|fact| fact.source.as_deref() == Some(place));
         match steps().find(|fact| !fact.changes.is_empty()).or(steps().next_back()) {
@@ -85,7 +90,8 @@ impl Failure {
         }
     }
 
-    /// A save or a send is as telling as a write, if its step is quoted anyway.
+    /// Also marks the lines of saves and sends that are in an excerpt anyway. They are as relevant
+    /// as writes.
     fn mark_actions(&mut self) {
         if self.wrong_write.is_some() {
             return;

@@ -6,18 +6,20 @@ use super::data::{Beginning, Fact, Link};
 use super::excerpt::Excerpt;
 
 const FUNCTIONS_MAX: usize = 10;
-/// A function that has changed nothing, and has run fewer lines, has decided nothing either.
+/// A function that changed nothing is left out if fewer of its lines ran: it decided nothing
+/// either.
 const LINES_MIN: usize = 3;
 
 type Read<'a> = &'a dyn Fn(&str) -> Option<String>;
 
-/// The critical section with the line `place`, and then those in which `step` has changed the state. The
-/// other functions of the step follow: those that ran if that is known, or else the callees.
+/// Returns the critical section that contains `place`, then those in which `step` changed the
+/// state, and then the step's other functions: those that ran if that is known, or else the
+/// callees.
 pub(super) fn excerpts_of(step: &Fact, place: &str, read: Read<'_>) -> Vec<Excerpt> {
     let mut changes = Vec::from_iter(step.changes.iter().filter(|it| it.source.is_some()));
     let is_at_place = |change: &&FieldChange| change.source.as_deref() == Some(place);
     if step.link == Link::Direct && changes.iter().any(is_at_place) {
-        // The trail has named this very write.
+        // The trail names this exact write, so the step's other writes get no mark.
         changes.retain(is_at_place);
     }
     let mut excerpts = sections(step, place, &changes, read);
@@ -62,19 +64,20 @@ fn sections(step: &Fact, place: &str, changes: &[&FieldChange], read: Read<'_>) 
         && first.marked.is_empty()
         && !marks.is_empty()
     {
-        // It has only waited for the reply.
+        // The first function only waited for the reply, so it goes last.
         excerpts.rotate_left(1);
     } else if let [first, second, ..] = &mut excerpts[..]
         && first.marked.is_empty()
         && !first.is_path
     {
-        // A helper has taken the lock, or another thread has done the work.
+        // The first excerpt changed nothing: it is a helper that took the lock, or another thread
+        // did the work.
         std::mem::swap(first, second);
     }
     excerpts
 }
 
-/// Those of the lines that `ran` which call the function of the first of these `writes`.
+/// The lines in `ran` that call the function containing the first of `writes`.
 fn calls_of(writes: &[String], ran: &[String], read: Read<'_>) -> Vec<String> {
     let Some(callee) = writes.first().and_then(|write| Excerpt::of(write, read)?.function) else {
         return Vec::new();
@@ -94,7 +97,7 @@ fn calls(line: &str, function: &str) -> bool {
     calls_in(line).contains(function)
 }
 
-/// Adds the functions on the way from each of these `changes` to its assignment.
+/// Adds the functions that are called between the line of each change and the actual assignment.
 fn add_callees(excerpts: &mut Vec<Excerpt>, step: &Fact, changes: &[&FieldChange], read: Read<'_>) {
     let Some(first) = excerpts.first() else { return };
     let functions = Functions::around(&first.place, read);
@@ -120,11 +123,12 @@ fn add_callees(excerpts: &mut Vec<Excerpt>, step: &Fact, changes: &[&FieldChange
     if excerpts.len() == own_count {
         return;
     }
-    // The line of a wrapper only runs a closure, which is the real step.
+    // A wrapper only runs a closure that does the real work, so the callees come before it.
     excerpts.sort_by_key(|it| (is_wrapper && it.field.is_none(), is_single_statement(it)));
 }
 
-/// Such a function only passes a call on, or assigns a value.
+/// Whether the function has at most one statement, so that it only forwards a call or assigns a
+/// value.
 fn is_single_statement(excerpt: &Excerpt) -> bool {
     let is_statement = |line: &&String| line.ends_with(';') || line.contains("if ");
     excerpt.lines.iter().filter(is_statement).count() < 2

@@ -29,7 +29,7 @@ pub(super) fn with_rule(symptom: &str, rule: Option<&str>) -> String {
     rule.map_or_else(|| symptom.to_owned(), |rule| format!("{symptom} (rule {rule})"))
 }
 
-/// The text after a label begins in this column, and the rest of a broken line a little further right.
+/// The text after a label begins in this column. The rest of a wrapped line begins at `CONTINUED`.
 const INDENT: usize = 8;
 const CONTINUED: usize = INDENT + 4;
 
@@ -38,7 +38,7 @@ fn labelled(label: &str, lines: impl IntoIterator<Item = impl fmt::Display>) -> 
     labelled_verbatim(label, lines).iter().map(|line| wrapped(line, CONTINUED)).collect()
 }
 
-/// The same for text that must keep its form.
+/// Like `labelled`, but wraps no line, for text that must keep its layout.
 fn labelled_verbatim(
     label: &str,
     lines: impl IntoIterator<Item = impl fmt::Display>,
@@ -67,7 +67,7 @@ impl fmt::Display for Hint {
 }
 
 impl Hint {
-    /// Its text, with this `space` inside the reference to the guide.
+    /// The text of the hint, with `space` in place of each space in the reference to the guide.
     fn with_space(&self, space: &str) -> String {
         let Some(id) = &self.rule else { return format!("hint    {}", self.words) };
         let reference = format!("({}, {id})", page_of(id)).replace(' ', space);
@@ -91,7 +91,8 @@ impl Excerpt {
         let mut lines = vec![format!("{}{function}{remark}", self.place)];
         let mut next = self.shown().next().unwrap_or(0);
         for number in self.shown() {
-            // The numbers show any gap, but a reader must not overlook code that may have run.
+            // The line numbers reveal any gap, but an explicit mark keeps a reader from overlooking
+            // code that may have run.
             if !self.is_path && (next..number).any(|it| is_statement(self.line(it))) {
                 lines.push("  ...".to_owned());
             }
@@ -119,8 +120,8 @@ impl RuleText {
 }
 
 impl Fact {
-    /// A step of the trail: its sentence, and a row for each change. It does not repeat the line of the
-    /// step `before` it.
+    /// Formats a step of the trail: its sentence, and a row for each change. The source line is
+    /// left out if the step `before` has the same one.
     fn in_lines(&self, before: Option<&Self>) -> Vec<String> {
         const NAME_COLUMNS_MAX: usize = 30;
         let names = self.changes.iter().map(|change| change.name.chars().count());
@@ -212,7 +213,8 @@ impl fmt::Display for Failure {
         lines.extend(labelled("shard", &self.shard));
         lines.extend(labelled("voters", &self.voters));
         lines.push(format!("replay  {}", self.replay));
-        // These show why progress has stopped. A wrong step has its real state in the trail.
+        // Servers and locks help to explain a lack of progress. For a safety violation, the trail
+        // already shows the real state.
         if !(self.is_safety && self.has_state && !self.trail.is_empty()) {
             lines.extend(labelled("servers", &self.servers));
             lines.extend(labelled("locks", &self.locks));
@@ -222,7 +224,7 @@ impl fmt::Display for Failure {
         lines.extend(labelled("broken", &self.broken));
         lines.extend(labelled("look at", self.guesses.iter().flat_map(RuleText::in_lines)));
         lines.extend(self.hint.iter().map(|hint| wrapped(&hint.with_space(GLUE), CONTINUED)));
-        // Another violation of the broken rule is no second bug.
+        // Skip further violations of the broken rule, since they are not a second bug.
         for violation in
             others.iter().filter(|it| it.rule.is_none() || it.rule.as_deref() != self.rule())
         {

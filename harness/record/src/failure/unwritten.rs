@@ -23,7 +23,8 @@ impl Failure {
         )
     }
 
-    /// The line that names the code to write, if that is all that this failure shows.
+    /// A line that tells the student which code to write next. `None` unless the failure only shows
+    /// missing code.
     pub fn next_step(&self) -> Option<String> {
         if !self.is_unwritten() {
             return None;

@@ -2,7 +2,7 @@
 
 /// The width of a report, in characters.
 pub(super) const WIDTH: usize = 120;
-/// A space at which no line is broken.
+/// A non-breaking space. `wrapped` prints it as an ordinary one.
 pub(super) const GLUE: &str = "\u{a0}";
 
 /// Breaks `line` at spaces. The lines after the first begin with `indent` spaces. A word that is too

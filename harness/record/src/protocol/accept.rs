@@ -68,8 +68,8 @@ fn read_line(way_in: &mut File) -> io::Result<String> {
     String::from_utf8(line).map_err(io::Error::other)
 }
 
-/// `/proc` has files by which a process reads its memory and reaches its descriptors. From now on
-/// these files belong to root. So safe code cannot reach the nonce or the record's pipe, even where
+/// Makes the process non-dumpable, so that the files in `/proc` that expose its memory and its
+/// descriptors belong to root. Safe code then cannot reach the nonce or the record's pipe, even if
 /// no sandbox hides `/proc`. This has no effect for root, and none outside Linux.
 fn close_own_memory() {
     #[cfg(target_os = "linux")]
@@ -90,8 +90,9 @@ impl Ordered {
     /// for it.
     ///
     /// The same holds for every thread and process that `run` starts. On Linux, threads can have
-    /// different tables of descriptors, and in theirs the two pipes are closed. Even code that
-    /// reads and writes any memory finds no descriptor to which it could write a record.
+    /// separate descriptor tables, and the two pipes are closed in the tables of these threads.
+    /// Even code that reads and writes any memory finds no descriptor to which it could write a
+    /// record.
     ///
     /// # Errors
     /// If the system refuses a thread.
@@ -111,7 +112,8 @@ impl Ordered {
         })
     }
 
-    /// Returns the harness's finding. This ends the run: what the process does later has no effect.
+    /// Sends the harness's finding to the grader as a record. This ends the run: nothing that the
+    /// process does later has any effect.
     ///
     /// # Errors
     /// If nobody reads the record.

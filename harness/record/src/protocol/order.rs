@@ -7,8 +7,8 @@ use serde::{Deserialize, Serialize};
 
 use crate::VERSION;
 
-/// A battery process ends with this code if the `Debug` of a state never returns. That must not decide the
-/// verdict, so the run gets another order, with [`Order::without_state`].
+/// The exit code of a battery process in which the `Debug` of a server's state never returns. That
+/// must not decide the verdict, so the grader repeats the run with [`Order::without_state`].
 pub const STUCK_IN_DEBUG: i32 = 86;
 
 /// The clock of a run.
@@ -70,8 +70,8 @@ pub struct Order {
     pub seed: u64,
     /// Whether the record must have a picture of the run. Only for the virtual clock.
     pub picture: bool,
-    /// Whether the run must fail at its end, however good the servers are. A grader adds some such
-    /// runs: if a submission reports a pass there, it has changed the harness.
+    /// Whether this is a control run, which must fail at its end even if the servers are correct. A
+    /// submission that reports a pass in such a run has tampered with the harness.
     pub is_control: bool,
     /// The most trials that a run of a randomized test may have.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -86,10 +86,11 @@ pub struct Order {
     /// reached.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub coverage: bool,
-    /// Whether the replay of a failure must leave the servers' state alone. See [`STUCK_IN_DEBUG`].
+    /// Whether the replay of a failure must not read the servers' state. See [`STUCK_IN_DEBUG`].
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub without_state: bool,
-    /// Whether the run ignores limits on counts and sizes, because the virtual clock has accepted them.
+    /// Whether the run ignores limits on counts and sizes, because a run under the virtual clock
+    /// has already met them.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub ignores_amounts: bool,
 }

@@ -12,9 +12,9 @@ use crate::{Failure, Note, Order, Overload, Variables};
 pub const RECORD_BYTES_MAX: usize = 256 * 1024;
 /// A picture may add this many bytes.
 const PICTURE_BYTES_MAX: usize = 4 << 20;
-/// So may the variables.
+/// The watched variables may add this many bytes.
 const VARIABLES_BYTES_MAX: usize = 15 << 20;
-/// So may the coverage points.
+/// The coverage points may add this many bytes.
 const COVERAGE_BYTES_MAX: usize = 1 << 20;
 const NOTES_MAX: usize = 16;
 
@@ -39,7 +39,7 @@ pub enum Outcome {
 }
 
 impl Outcome {
-    /// All of them.
+    /// All outcomes.
     pub const ALL: [Self; 5] =
         [Self::Pass, Self::Fail, Self::Aborted, Self::Inconclusive, Self::FrameworkError];
 
@@ -54,7 +54,7 @@ impl Outcome {
         }
     }
 
-    /// Whether it says something about the code under test. If it does not, the grader repeats the
+    /// Whether the outcome shows anything about the code under test. If not, the grader repeats the
     /// run a few times. If no repetition helps, the score ignores the run.
     pub fn counts(self) -> bool {
         !matches!(self, Outcome::Inconclusive | Outcome::FrameworkError)
@@ -78,7 +78,7 @@ impl fmt::Display for Outcome {
     }
 }
 
-/// The numbers in the last line of a test.
+/// The statistics that the last line of a test's output shows.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Figures {
@@ -106,11 +106,11 @@ pub struct Finding {
     pub panicked: bool,
     /// Further facts for an instructor, such as risky uses of locks, or checks that were switched off.
     pub notes: Vec<Note>,
-    /// The numbers in the last line.
+    /// The statistics of the run.
     pub figures: Figures,
     /// A hash of all events. The same seed gives the same hash. Only under the virtual clock.
     pub event_hash: Option<u64>,
-    /// Only for runs under the real clock.
+    /// How overloaded the machine was. Only for runs under the real clock.
     pub lateness: Option<Overload>,
     /// The picture as JSON, if the order asked for it. The submission decides what it shows.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -152,7 +152,7 @@ pub enum RecordError {
 }
 
 impl Record {
-    /// The answer to `order`.
+    /// Makes the record that answers `order`. Shortens the failure and the notes to fit.
     pub fn answer(order: &Order, mut finding: Finding) -> Self {
         finding.failure.iter_mut().for_each(Failure::shorten);
         finding.notes.truncate(NOTES_MAX);

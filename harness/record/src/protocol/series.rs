@@ -1,4 +1,4 @@
-//! Runs one after another, each in a process of its own.
+//! Handles a series of orders, and forks a new process for each run.
 //!
 //! The first process of a series never runs code of a submission. So each run begins with the same
 //! memory, and finds nothing that an earlier one has left. A new sandbox for each run would be just
@@ -11,8 +11,8 @@ use rustix::event::{PollFd, PollFlags, poll};
 use rustix::io::{Errno, retry_on_intr};
 use rustix::process::{Pid, WaitOptions, wait, waitpid};
 
-/// Waits for orders, and starts a process for each of them. Returns only in these processes. The
-/// first one ends with the last order.
+/// Waits for orders, and forks a process for each one. Returns only in the child processes. The
+/// parent exits after the last order.
 ///
 /// After the end of each run, it writes an empty line to `way_back`. If no record came before that
 /// line, the run has died.
@@ -30,7 +30,8 @@ pub(crate) fn start_process_for_each_order(way_in: &File, mut way_back: &File) -
     std::process::exit(0)
 }
 
-/// Returns the new process, and `None` in the new process itself. rustix has no stable `fork`.
+/// Returns the child's ID in the parent, and `None` in the child. This calls libc because rustix
+/// has no stable `fork`.
 fn fork() -> io::Result<Option<Pid>> {
     // SAFETY: this process has only one thread, so all locks are free in the new process.
     match unsafe { libc::fork() } {
@@ -45,8 +46,8 @@ fn has_order(way_in: &File) -> io::Result<bool> {
     Ok(pipes[0].revents().contains(PollFlags::IN))
 }
 
-/// Waits until the process `run` has ended. If it has left other processes, this process ends too:
-/// the next run must not meet them, and the grader then ends everything.
+/// Waits until the process `run` has ended. Fails if it has left other processes behind, because
+/// the next run must not meet them. This process then exits, and the grader ends the rest.
 fn wait_for(run: Pid) -> io::Result<()> {
     retry_on_intr(|| waitpid(Some(run), WaitOptions::empty()))?;
     match wait(WaitOptions::NOHANG) {

@@ -10,7 +10,8 @@ pub struct Variables {
     pub is_cut: bool,
     /// The changes, in order.
     pub changes: Vec<VariableChange>,
-    /// The last things that the picture of this trial says about each server: each `label`, and each new `role`.
+    /// The most recent labels and role changes that the picture of this trial shows for the
+    /// servers. Their names are `label` and `role`.
     #[serde(default)]
     pub drawn: Vec<VariableChange>,
 }
