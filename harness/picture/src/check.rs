@@ -1,8 +1,9 @@
-//! Reads a picture that other code wrote, such as the process of a submission.
+//! Parses and validates a picture that untrusted code wrote, such as the process of a submission.
 
 use crate::{Change, Event, FORMAT, Picture};
 
-/// The longest log. A page reads all of it, and no log in the lab is longer.
+/// The highest log index that a picture may have. The page reads the whole log, and no log in the
+/// lab is longer.
 const INDEX_MAX: u64 = 1 << 20;
 const SERVERS_MAX: usize = 32;
 

@@ -1,19 +1,20 @@
-//! The columns of a trace with several groups: one for each group, which opens into its servers.
-//! `page/groups.js` does the same for the page.
+//! Lays out the terminal trace of a run with several groups. Each group gets one column, which can
+//! be expanded into one for each server. `page/groups.js` does the same for the page.
 
 use std::ops::Range;
 
 use crate::{Change, Event, Kind, Picture, Role, Standing};
 
-/// A picture whose lanes are columns.
+/// A picture in which each lane is one of these columns.
 pub(crate) struct Columns {
     pub(crate) picture: Picture,
-    /// The name of each column but the last one, which is for all others.
+    /// The name of each column except the last, which is for the clients and the test.
     pub(crate) names: Vec<String>,
 }
 
 impl Columns {
-    /// Each group gets one column. Only the group of the lane `open` gets one for each server.
+    /// Gives each group one column. Only the group that contains the lane `open` gets one for each
+    /// server.
     pub(crate) fn of(whole: &Picture, open: Option<usize>) -> Self {
         let mut names = Vec::new();
         let mut spans = Vec::<Range<usize>>::new();
@@ -39,14 +40,14 @@ impl Columns {
                 fold(event, event.lane - span.start, &states[span.clone()]);
             }
             event.lane = of_lane[event.lane];
-            event.lost.clear(); // These numbers are lanes, which the trace no longer has.
+            event.lost.clear(); // These are lane numbers, not column numbers.
         }
         Self { picture, names }
     }
 }
 
-/// Turns an event of `server` into one of its group. The work of the group's Raft becomes quiet, and
-/// the column shows the state of its leader.
+/// Turns an event of `server` into an event of its group. Raft's routine steps within the group
+/// become quiet, and the column shows the state of the group's leader.
 fn fold(event: &mut Event, server: usize, states: &[Change]) {
     let is_new_leader = event.now.role == Some(Role::Leader);
     let matters = is_new_leader || event.between_groups || event.client.is_some();

@@ -35,11 +35,10 @@ pub struct Picture {
     pub left_out: usize,
     /// The events, in order.
     pub events: Vec<Event>,
-    /// The threads that could not go on: they hold something that others need, or need something
-    /// that others hold.
+    /// The blocked threads: each holds a lock that others need, or needs one that others hold.
     #[serde(default, skip_serializing_if = "is_default")]
     pub threads: Vec<Thread>,
-    /// The operations on one key, if no order explains them.
+    /// The operations on one key, if they are not linearizable.
     #[serde(default, skip_serializing_if = "is_default")]
     pub history: Option<History>,
     /// The groups of the servers. Empty if all servers are one group.
@@ -66,7 +65,7 @@ impl Picture {
     }
 }
 
-/// A thread that could not go on, or several that wait in the same way.
+/// A blocked thread, or several that wait in the same way.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Thread {
@@ -77,7 +76,7 @@ pub struct Thread {
     pub more: usize,
     /// The places at which it took the locks that it holds.
     pub holds: Vec<Place>,
-    /// Its wait in words, such as "waits for a lock".
+    /// A description of its wait, such as "waits for a lock".
     pub waits: String,
     /// Where it waits.
     #[serde(default, skip_serializing_if = "is_default")]
@@ -98,7 +97,7 @@ pub struct Place {
     pub source: String,
 }
 
-/// The operations on a key that no order explains.
+/// The operations on a key whose history is not linearizable.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct History {
@@ -119,13 +118,13 @@ pub struct Event {
     pub at: u64,
     /// The number of the lane.
     pub lane: usize,
-    /// The event in a few words, such as "votes for 2".
+    /// A short description of the event, such as "votes for 2".
     pub words: String,
     /// The kind of event.
     #[serde(default, skip_serializing_if = "is_default")]
     pub kind: Kind,
-    /// The event that caused it, as an index in [`Picture::events`]. For example, a message came
-    /// from there.
+    /// The event that caused this one, such as the sending of a message, as an index in
+    /// [`Picture::events`].
     #[serde(default, skip_serializing_if = "is_default")]
     pub cause: Option<usize>,
     /// The lanes that none of its messages reached.
@@ -140,10 +139,10 @@ pub struct Event {
     /// Whether it is a call from one group to another, or the answer to one.
     #[serde(default, skip_serializing_if = "is_default")]
     pub between_groups: bool,
-    /// Whether a server refuses a request with it.
+    /// Whether the event is a server's refusal of a request.
     #[serde(default, skip_serializing_if = "is_default")]
     pub is_refusal: bool,
-    /// The words by which the facts of the failure name this event: its time, or "crashed".
+    /// The text by which the facts of the failure refer to this event: its time, or "crashed".
     #[serde(default, skip_serializing_if = "is_default")]
     pub named_as: String,
     /// Details, such as the fields of the message.
@@ -164,7 +163,7 @@ pub enum Kind {
     /// A server or a client changed something.
     #[default]
     Step,
-    /// It changed nothing. The page shows it on request.
+    /// The event changed nothing. The page shows it only on request.
     Quiet,
     /// The test disturbed the cluster: a crash, a cut link.
     Fault,
@@ -174,7 +173,7 @@ pub enum Kind {
     Failure,
 }
 
-/// The changes of an event in its lane. `None` means no change.
+/// The changes that an event makes to the state of its lane. `None` means no change.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Change {
@@ -199,13 +198,13 @@ pub struct Change {
     /// An index, and the terms of all log entries from there on.
     #[serde(default, skip_serializing_if = "is_default")]
     pub log: Option<(u64, Vec<u64>)>,
-    /// The voters that the server has named for its last applied entry, in words.
+    /// The voters that the server has reported for its last applied entry, as text.
     #[serde(default, skip_serializing_if = "is_default")]
     pub voters: Option<String>,
-    /// Whether it has no vote after the last entry that any server has applied.
+    /// Whether the server is a non-voter as of the last entry that any server has applied.
     #[serde(default, skip_serializing_if = "is_default")]
     pub is_spare: Option<bool>,
-    /// New values of the variables that the submission watches. An empty one has no value any more.
+    /// New values of the variables that the submission watches. An empty string removes the value.
     #[serde(default, skip_serializing_if = "is_default")]
     pub watched: BTreeMap<String, String>,
     /// The time of the last change, if the event sums up several, such as "new entry 2-3".

@@ -6,7 +6,8 @@ use lab_record::{Fact, Failure, seconds};
 
 use crate::{Event, Kind, Picture, Standing};
 
-/// A fact names a time to the millisecond.
+/// How far an event may be from the time in a fact, in microseconds. Facts are rounded to
+/// milliseconds.
 const NEAR: u64 = 1_000;
 
 impl Picture {
@@ -40,7 +41,8 @@ impl Picture {
         self.events.iter().rposition(|event| event.lane == server && is_crash(event))
     }
 
-    /// The time of the failure itself leads to the event that broke the rule, if there is one.
+    /// The index of the event that `fact` refers to. If the fact describes the failure itself, this
+    /// is the event that broke the rule, if there is one.
     fn event_of(&self, fact: &Fact) -> Option<usize> {
         let at = fact.at_us?;
         let is_near = |event: &Event| {

@@ -25,8 +25,9 @@ pub fn page(picture: &Picture) -> String {
 
 /// Puts a style, a script and data into the HTML of a page. The data are JSON.
 ///
-/// Students choose texts in the data. No tag can begin there, and a browser only runs the script that
-/// has the random number drawn here. So nothing in the data can become a script.
+/// Students control some strings in the data. Each `<` is escaped, so no tag can begin there, and a
+/// browser only runs the script that has the random nonce. So nothing in the data can become a
+/// script.
 pub fn fill(html: &str, style: &str, script: &str, data: &str) -> String {
     let nonce =
         format!("{:016x}{:016x}", RandomState::new().hash_one(0), RandomState::new().hash_one(1));

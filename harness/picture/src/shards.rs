@@ -5,7 +5,8 @@ use std::collections::BTreeMap;
 use lab_record::evidence::{Owners, Shards};
 use serde::{Deserialize, Serialize};
 
-/// Servers that run one Raft together. The groups have their lanes one after the other.
+/// Servers that form one Raft cluster. The lanes of a group are consecutive, in the order of the
+/// groups.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Group {

@@ -1,10 +1,11 @@
-//! Keeps a picture small: removes old events that decided nothing.
+//! Keeps a picture small by removing old, unimportant events.
 
 use crate::{Change, Event, Kind, Picture};
 
 /// The picture keeps this many of the last events.
 const RECENT: usize = 4_000;
-/// The picture keeps this many of the last printed lines. A program may print more than it does.
+/// The picture keeps this many of the last printed lines. Prints have their own limit, because they
+/// may outnumber all other events.
 const RECENT_PRINTS: usize = 1_000;
 /// This many of the last events also keep the fields of their messages.
 const WITH_DETAIL: usize = 1_000;
@@ -26,7 +27,8 @@ impl Picture {
         self.states = states;
     }
 
-    /// Keeps the last `recent` events, and the earlier ones that decided something.
+    /// Keeps the last `recent_max` events, and the important earlier ones. The changes of a removed
+    /// event are merged into the next kept event of its lane.
     fn keep(&mut self, recent_max: usize) {
         let events_max = 2 * recent_max;
         let count = self.events.len();
@@ -81,7 +83,7 @@ impl Picture {
 }
 
 impl Change {
-    /// Both changes as one. `later` comes after `self`.
+    /// Merges the `later` change into this one.
     pub fn then(&mut self, later: Change) {
         self.role = later.role.or(self.role);
         self.term = later.term.or(self.term);

@@ -10,7 +10,8 @@ const BYTES_MAX: usize = 1_000_000;
 const NEAR: u64 = 2_000;
 
 impl Picture {
-    /// Leaves out the oldest updates until the rest is small enough. Those of the trail stay longest.
+    /// Drops the oldest updates until the rest is small enough. Updates that belong to the trail go
+    /// last.
     pub(crate) fn shorten_states(&mut self) {
         let end = self.events.last().map_or(0, |event| event.at + NEAR);
         self.states.retain(|update| update.at <= end);
@@ -41,7 +42,8 @@ fn size(updates: &[StateUpdate]) -> usize {
     json.len() + 5 * json.matches('<').count()
 }
 
-/// The updates at whose places `stays` holds. Where others are missing, a gap begins and ends.
+/// Returns the updates whose indexes satisfy `stays`. An `Unknown` update marks the start of each
+/// gap, and a `Whole` update restores all fields after it.
 fn keep(all: &[StateUpdate], stays: impl Fn(usize) -> bool) -> Vec<StateUpdate> {
     #[derive(Default)]
     struct Known {
@@ -85,7 +87,8 @@ mod tests {
 
     const SECOND: u64 = 1_000_000;
 
-    /// Server 0 counts up once a second. Its trail names the fifth time.
+    /// Shortens a history in which server 0 increments a counter once a second. The trail names the
+    /// update at 5 s.
     fn shortened(count: u64) -> Vec<StateUpdate> {
         let update = |number: u64| StateUpdate {
             at: number * SECOND,

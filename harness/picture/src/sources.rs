@@ -37,7 +37,7 @@ impl Picture {
         self.code = places.filter_map(excerpt).collect();
     }
 
-    /// Does the same with the files in this folder.
+    /// Like `add_sources`, but reads the files from the folder `project`.
     pub fn add_sources_of(&mut self, project: &Path) {
         self.add_sources(|file| std::fs::read_to_string(project.join(file)).ok());
     }

@@ -2,7 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
-/// News about one state of a server. All texts come from the submission.
+/// An update to one state of a server. All strings come from the submission.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 pub struct StateUpdate {

@@ -10,11 +10,11 @@ use crate::{Event, Kind, Picture, Role, Standing};
 
 /// Events of different servers less than this apart can share a line, in microseconds.
 const TOGETHER: u64 = 3_000;
-/// After a longer silence, the trace shows its length instead of empty lines.
+/// After a pause longer than this, in microseconds, the trace prints the length of the pause.
 const SILENCE: u64 = 25_000;
 /// The width of a time such as "1.638 s ".
 const TIME_WIDTH: usize = 9;
-/// The last column needs this width, because its words cannot reach into a next column.
+/// The last column needs this width, because its text cannot overflow into another column.
 const LAST_WIDTH_MIN: usize = 23;
 /// The colours of the terms, as numbers of a terminal's 256 colours.
 const COLORS: [u8; 8] = [33, 172, 35, 133, 167, 37, 142, 98];
@@ -28,7 +28,7 @@ pub struct View {
     pub lines_max: Option<usize>,
     /// Also shows messages that changed nothing.
     pub every_message: bool,
-    /// Shows only events of this server. With several groups, it opens the group of this server.
+    /// Shows only events of this server. With several groups, expands this server's group instead.
     pub server: Option<usize>,
     /// Shows only events of servers in this term.
     pub term: Option<u64>,
@@ -79,7 +79,7 @@ pub fn trace(picture: &Picture, view: &View) -> String {
     owners + &in_columns(&picture, &View { server: None, ..view.clone() }, &names)
 }
 
-/// A column for each lane. Those without one of these `names` are servers.
+/// Renders a column for each lane. A lane without an entry in `names` is named after its server.
 fn in_columns(picture: &Picture, view: &View, names: &[String]) -> String {
     let is_of_others = |event: &Event| event.lane == picture.servers && event.kind != Kind::Failure;
     let has_others = picture.events.iter().any(is_of_others);
@@ -183,8 +183,8 @@ struct Page<'a> {
 }
 
 impl Page<'_> {
-    /// Long words reach into the columns to their right. If an event has no room left, it gets a
-    /// row of its own below.
+    /// Adds the rows of `line`. A long text overflows into the columns to its right. An event that
+    /// has no room left gets an extra row below.
     fn add(&mut self, line: &Line<'_>) {
         let view = self.view;
         let mut time = seconds(line.at);
