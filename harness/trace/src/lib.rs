@@ -1,4 +1,4 @@
-//! The one trace of a run, and the picture that is drawn from it.
+//! Records the trace of a run, and draws a picture from it.
 //!
 //! Most runs have no observer, so they pay nothing for this crate. The runner repeats a failed run with a
 //! [`Recorder`]: under the virtual clock, the same seed leads to the same steps. [`draw`] and the trail of

@@ -1,4 +1,4 @@
-//! Names the lines of a submission.
+//! Formats the source locations of a submission.
 
 use lab_record::places::is_of_submission;
 use labrt_host::Place;

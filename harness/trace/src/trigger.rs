@@ -8,9 +8,9 @@ use labrt_host::Place;
 /// threads that it starts or wakes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Trigger {
-    /// The number is a place in the trace's calls.
+    /// A request has arrived. The number is the index of its call in the trace.
     Request(usize),
-    /// The call has ended, with or without a reply.
+    /// The call with this index has returned, with or without a reply.
     Reply(usize),
     /// The wait at this line has ended at this time.
     Timer(Place, Duration),

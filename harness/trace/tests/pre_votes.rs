@@ -1,4 +1,5 @@
-//! The trace reads a request as the checkers do, so it knows pre-votes that no name gives away.
+//! The trace classifies requests as the checkers do, so it recognises pre-votes that are not named
+//! as such.
 
 use std::sync::Arc;
 
@@ -10,7 +11,7 @@ use labrpc_host::Network;
 use labrt_host::{RunConfig, run};
 use serde_json::{Value, json};
 
-/// The meanings in the trace, if one server sends these requests to another.
+/// Returns how the trace classifies these requests, when one server sends them to another.
 fn recorded(requests: Vec<Value>) -> Vec<Rpc> {
     let recorder = Recorder::new(Purpose::Trail);
     let observer = recorder.clone();

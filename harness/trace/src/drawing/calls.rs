@@ -1,4 +1,4 @@
-//! The calls between servers and clients: requests, replies, and lost messages.
+//! Draws the calls between servers and clients: requests, replies, and lost messages.
 
 use lab_picture::{Kind, micros};
 use labrpc_host::{Cause, Stage};
@@ -12,7 +12,7 @@ use crate::recording::Call;
 /// Requests with the same content are one event if less than this time lies between them, in
 /// microseconds.
 const ROUND: u64 = 30_000;
-/// If a server gets the same request at least this many times, the words give the number.
+/// If a server gets the same request at least this many times, the event's text includes the count.
 const OFTEN: u32 = 5;
 /// A message is late after this time, in microseconds. An unreliable network takes up to 27 ms.
 const LATE: u64 = 40_000;
@@ -43,14 +43,14 @@ impl<'a> Drawing<'a> {
         }
     }
 
-    /// A message of the event at `place` has arrived at `lane`.
+    /// Notes that a message of the event at `place` has arrived at `lane`.
     pub(super) fn reaches(&mut self, place: usize, lane: usize) {
         self.reached.insert((place, lane));
         self.events[place].lost.retain(|lost| *lost != lane);
     }
 
-    /// A message of the event at `place` to `lane` is lost. That matters only if no other message of
-    /// this event arrives there.
+    /// Notes that a message of the event at `place` to `lane` is lost, unless another message of
+    /// that event has arrived there.
     pub(super) fn loses(&mut self, place: usize, lane: usize) {
         let lost = &mut self.events[place].lost;
         if !lost.contains(&lane) && !self.reached.contains(&(place, lane)) {
@@ -62,8 +62,8 @@ impl<'a> Drawing<'a> {
         }
     }
 
-    /// Draws the request of a call, and returns the place of its event. The same request to
-    /// several servers is one event.
+    /// Draws the request of a call, and returns the index of its event. The same request to several
+    /// servers is one event.
     fn on_request(&mut self, call: &'a Call) -> usize {
         let from = self.lane_of(call.from);
         let to = self.lane_of(call.to);
@@ -107,7 +107,8 @@ impl<'a> Drawing<'a> {
         place
     }
 
-    /// A handler has returned. Draws what the server did after the event `sent`, and returns its place.
+    /// Draws a server's answer to the request of the event `sent`, once the handler has returned.
+    /// Returns the index of the answer's event.
     fn on_reply(&mut self, call: &Call, sent: usize) -> Option<usize> {
         let client = call.from.client();
         let is_again = call.is_copy();
@@ -137,7 +138,8 @@ impl<'a> Drawing<'a> {
         Some(place)
     }
 
-    /// A reply arrives. It is quiet, unless it is late, or has a term that is new to the caller.
+    /// Draws the arrival of a reply. The event is quiet unless the reply is late, or has a term
+    /// that is new to the caller.
     fn on_reply_delivered(&mut self, call: &Call, answered: Option<usize>) {
         let caller = self.lane_of(call.from);
         if let Some(answered) = answered {

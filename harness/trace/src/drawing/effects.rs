@@ -1,4 +1,4 @@
-//! The effect of each message on a server.
+//! Infers from each message how it changed the state of a server.
 
 use lab_messages::Rpc;
 use lab_picture::Kind;
@@ -36,7 +36,7 @@ impl Drawing<'_> {
             }
             Rpc::Append { term, prev, .. } => {
                 if std::mem::replace(&mut lane.led, term) != term {
-                    // No message shows which voters a server counts, if they can change.
+                    // If the voters can change, no message shows which of them the leader counts.
                     let fixed = call.from.group().filter(|it| !self.latest_voters.contains_key(it));
                     let voters = fixed.map(|it| self.trace.groups[it.0].len());
                     let votes = (lane.votes.0 == term).then_some(lane.votes.1.len());
@@ -50,8 +50,8 @@ impl Drawing<'_> {
         (what, span)
     }
 
-    /// The effect of a request on the server that has handled it; its reply shows that. `None` if it
-    /// shows nothing.
+    /// The effect of a request on the server that handled it, as the reply shows it. `None` if the
+    /// reply shows nothing.
     pub(super) fn answer(&mut self, call: &Call) -> Option<Effect> {
         let request = call.rpc;
         let reply = call.answer?;
@@ -118,8 +118,7 @@ impl Drawing<'_> {
         })
     }
 
-    /// The effect of a reply on the server that has called, if it matters: a term that is new to the
-    /// server, or a vote.
+    /// The effect of a reply on the caller, if the reply has a new term or a vote.
     pub(super) fn hears(&mut self, call: &Call) -> Option<(Happening, Kind)> {
         let request = call.rpc;
         let reply = call.answer?;
@@ -145,7 +144,7 @@ impl Drawing<'_> {
     }
 }
 
-/// The request by itself.
+/// Describes the request itself, without regard to the state of any server.
 fn asked(call: &Call) -> Effect {
     match call.rpc {
         Rpc::PreVote => (Happening::AsksForPreVotes, None),

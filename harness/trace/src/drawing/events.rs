@@ -1,4 +1,6 @@
-//! The events of a run, and the state of each server after them.
+//! `Drawing` builds the events of a picture, and tracks the state of each server.
+//!
+//! A *lane* is a column of the picture. A *place* is an index into `Drawing::events`.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -14,19 +16,19 @@ use super::links::Links;
 use super::text::{Description, Happening, Repeats};
 use crate::recording::{Body, Trace};
 
-/// The same refusal is one event within this time, in microseconds.
+/// Repetitions of a refusal within this time are merged into one event. In microseconds.
 const REPEATS: u64 = 1_000_000;
 
-/// If a violation is found within this time after the last event of a server, the event shows it. In
-/// microseconds.
+/// A violation is attributed to a server's last event if it is found within this time after that
+/// event. In microseconds.
 const JUST_NOW: u64 = 2_000;
 
-/// A picture while it is drawn.
+/// A picture under construction.
 pub(super) struct Drawing<'a> {
     pub(super) trace: &'a Trace,
     /// The time of the current entry, in microseconds.
     pub(super) now: u64,
-    /// The events, without their words.
+    /// The events. Their text is filled in last, by `picture`.
     pub(super) events: Vec<Event>,
     /// The meaning of each event.
     pub(super) meanings: Vec<Meaning>,
@@ -36,7 +38,7 @@ pub(super) struct Drawing<'a> {
     pub(super) links: Vec<Links>,
     /// The events of each call of the trace.
     pub(super) arrows: Vec<Arrows>,
-    /// The place of an event, and a lane at which one of its messages has arrived.
+    /// Pairs of an event's place and a lane at which one of its messages has arrived.
     pub(super) reached: BTreeSet<(usize, usize)>,
     /// The event with which each client began its operation.
     pub(super) operations: BTreeMap<usize, usize>,
@@ -65,7 +67,7 @@ pub(super) struct Arrows {
 /// The cuts of single links.
 #[derive(Default)]
 pub(super) struct Cuts {
-    /// The parties that each party cannot reach, since the last event.
+    /// For each party, the parties that it has been cut off from since the last event.
     pub(super) new: BTreeMap<String, Vec<String>>,
     pub(super) is_any: bool,
 }
@@ -101,12 +103,12 @@ impl<'a> Drawing<'a> {
         }
     }
 
-    /// Adds an event that is only words, and returns its place.
+    /// Adds an event that has only a text, and returns its place.
     pub(super) fn say(&mut self, lane: usize, text: impl Into<String>, kind: Kind) -> usize {
         self.push(lane, Happening::Message(text.into()), kind)
     }
 
-    /// The words of the event at `place`.
+    /// The text of the event at `place`.
     pub(super) fn describe(&self, place: usize) -> String {
         let Meaning { description, repeats, .. } = &self.meanings[place];
         description.describe(self.events[place].index, *repeats)
@@ -132,7 +134,7 @@ impl<'a> Drawing<'a> {
         self.events.len() - 1
     }
 
-    /// The event at `place` goes on now, in `lane`.
+    /// Notes that the event at `place` is the latest activity of `lane`, as of now.
     pub(super) fn touch(&mut self, lane: usize, place: usize) {
         self.lanes[lane].latest = Some((place, self.now));
     }
@@ -165,7 +167,7 @@ impl<'a> Drawing<'a> {
         }
     }
 
-    /// Adds an event about entry `index`. Events about several entries in a row become one.
+    /// Adds an event about entry `index`. Events of one kind about consecutive entries are merged.
     pub(super) fn push_entry(
         &mut self,
         lane: usize,
@@ -193,8 +195,8 @@ impl<'a> Drawing<'a> {
         place
     }
 
-    /// Adds the answer of `lane` to the request of event `cause`. For a while, the same refusal is
-    /// the same event.
+    /// Adds the answer of `lane` to the request of the event `cause`. A repeated refusal is merged
+    /// into the first one, for up to `REPEATS`.
     pub(super) fn push_answer(
         &mut self,
         lane: usize,
@@ -234,7 +236,7 @@ impl<'a> Drawing<'a> {
         }
     }
 
-    /// `server` has returned its state to the harness.
+    /// Notes the `state` that `server` has returned to the harness, and adds an event if it is new.
     pub(super) fn state_returned(&mut self, server: usize, state: State) {
         let shown = &mut self.lanes[server].shown;
         let before = *shown;
@@ -242,7 +244,7 @@ impl<'a> Drawing<'a> {
         if !state.is_leader && state.term == shown.term {
             shown.deny_leading();
         }
-        // A scenario may ask after every heartbeat.
+        // A scenario may ask after every heartbeat, so only a change gets an event.
         if (before.role, before.term) != (shown.role, shown.term) {
             let leads = match state.is_leader {
                 true => "leads",
@@ -253,7 +255,7 @@ impl<'a> Drawing<'a> {
         }
     }
 
-    /// The log of the leader `server` has these terms after `prev`.
+    /// Notes that the log of the leader `server` has entries with these `terms` after index `prev`.
     pub(super) fn add_leader_entries(&mut self, server: usize, prev: u64, terms: &[u64]) {
         let known = self.lanes[server].last_entry().index;
         for (index, term) in (prev + 1..).zip(terms) {
@@ -264,7 +266,7 @@ impl<'a> Drawing<'a> {
         }
     }
 
-    /// A rule is broken. The drawing ends here.
+    /// Ends the drawing with the violation that failed the run.
     pub(super) fn broken(&mut self, violation: &Violation) {
         let act = violation.act_in_run();
         let cause = act.and_then(|act| self.event_of(act));
@@ -272,7 +274,7 @@ impl<'a> Drawing<'a> {
         self.fails(server, cause, violation.seen.lines().next().unwrap_or_default());
     }
 
-    /// A rule is broken, and the run goes on.
+    /// Adds a warning for a violation that did not end the run.
     pub(super) fn warns(&mut self, violation: &Violation) {
         let server = violation.act_in_run().and_then(Act::server);
         let text = format!("warning: {}", violation.breach.symptom);
@@ -312,14 +314,14 @@ impl<'a> Drawing<'a> {
         }
     }
 
-    /// Ends the drawing with a failure. The first failure counts.
+    /// Adds the failure as the last event. `cause` is the event that broke the rule.
     fn fails(&mut self, server: Option<usize>, cause: Option<usize>, fact: &str) {
         let lane = server.unwrap_or(usize::MAX).min(self.others());
         let place = self.say(lane, fact, Kind::Failure);
         self.events[place].cause = cause;
     }
 
-    /// The run has ended with a failure.
+    /// Ends the drawing with a failure that the runtime has found.
     pub(super) fn ends(&mut self, failure: &Failure) {
         let message = failure.message.lines().next().unwrap_or_default();
         let fact = match failure.kind {
@@ -331,14 +333,14 @@ impl<'a> Drawing<'a> {
         let server = machine
             .map(|machine| self.lane_of(self.trace.directory.party(machine)))
             .filter(|lane| *lane != self.others());
-        // The last event is innocent, unless the server repeats it without end.
+        // The server's last event is only to blame if the server repeats it forever.
         let endless = if failure.kind == FailureKind::StepLimit { server } else { None };
         let latest = endless.and_then(|server| self.lanes.get(server)?.latest);
         self.fails(server, latest.map(|(place, _)| place), &fact);
     }
 
-    /// The whole picture. A message that changed nothing stays quiet, unless a later event reacted
-    /// to it.
+    /// Finishes the picture. A message that changed nothing stays quiet, unless a later event
+    /// reacted to it.
     pub(super) fn picture(mut self) -> Picture {
         for place in (0..self.events.len()).rev() {
             self.events[place].words = self.describe(place);

@@ -11,7 +11,8 @@ use super::groups::number;
 use crate::recording::Call;
 
 impl Drawing<'_> {
-    /// Most reads go to servers that decline them, so a read shows only with its index.
+    /// Adds a quiet event for the start of a read. Most reads go to servers that decline them, so a
+    /// read becomes visible only if it is confirmed.
     pub(super) fn read_begins(&mut self, server: usize, called: Duration) {
         let place = self.say(server, "gets a read", Kind::Quiet);
         self.lanes[server].reads.insert(called, place);
@@ -34,8 +35,8 @@ impl Drawing<'_> {
         self.events[place].source = source;
     }
 
-    /// Whether `call` may tell a successor to campaign: it is the first request to the target of a
-    /// transfer that the paper does not have.
+    /// Whether `call` may tell a successor to start an election: it is the first request to the
+    /// target of a transfer that is not one of the paper's RPCs.
     pub(super) fn hands_over(&mut self, call: &Call) -> bool {
         let from = self.lane_of(call.from);
         let is_it = |target: &mut usize| call.rpc == Rpc::Other && *target == number(call.to);

@@ -8,7 +8,7 @@ use super::events::Drawing;
 use super::text::Happening;
 use crate::recording::Call;
 
-/// A longer reply is given by its size, because it probably has a shard in it.
+/// A longer reply is shown only by its size, because it probably contains a shard.
 const REPLY_BYTES_MAX: usize = 40;
 
 impl<'a> Drawing<'a> {
@@ -60,8 +60,8 @@ impl<'a> Drawing<'a> {
         Some(Happening::Message(format!("calls {method} of {group}")))
     }
 
-    /// The event of an answer to another group. It is quiet if it is one of the controller, or a
-    /// short one of a follower: groups get these all the time.
+    /// The event for an answer to another group. Answers from the controller and short answers from
+    /// a follower are quiet, because groups get them all the time.
     pub(super) fn answer_to_group(&self, call: &Call) -> Option<(Happening, Kind)> {
         let group = self.called_group(call)?;
         let (_, body) = call.reply.as_ref()?;

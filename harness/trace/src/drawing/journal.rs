@@ -1,4 +1,4 @@
-//! The events that the submission adds itself: the lines of its log, and its variables.
+//! The events that the submission adds itself: the lines that it logs, and its watched variables.
 
 use lab_picture::Kind;
 use labrt_host::watch::{Action, JournalEntry, name_of_row};
@@ -38,13 +38,14 @@ impl Drawing<'_> {
         self.events[place].client = client;
     }
 
-    /// Adds an event that is never the one that broke a rule, and does not divide a series of others.
+    /// Adds an event that is never blamed for a violation. If it is quiet, the events before and
+    /// after it can still be merged.
     pub(super) fn say_aside(&mut self, lane: usize, text: impl Into<String>, kind: Kind) -> usize {
         let latest = self.lanes[lane].latest;
         let last_event = self.lanes[lane].last_event;
         let place = self.push(lane, Happening::Message(text.into()), kind);
         self.lanes[lane].latest = latest;
-        // Later events must not join one that is before a line that the reader sees.
+        // A visible line stays the last event, so that no later event is merged across it.
         if kind == Kind::Quiet {
             self.lanes[lane].last_event = last_event;
         }

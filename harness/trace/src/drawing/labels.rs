@@ -1,4 +1,4 @@
-//! The statements of a picture about each server, for the audit of reports.
+//! Extracts what a picture claims about each server, so that the audit of reports can check it.
 
 use lab_picture::Kind;
 use lab_record::VariableChange;
@@ -6,7 +6,7 @@ use lab_record::VariableChange;
 use super::timeline::draw;
 use crate::recording::Trace;
 
-/// With this limit, they fit into the record of a process.
+/// The limit keeps the labels small enough for a record.
 const LABELS_MAX: usize = 2_000;
 
 /// The last labels and roles in the picture of `trace`.

@@ -13,7 +13,7 @@ use labapi::extensions::{Declined, Voters};
 #[derive(Clone, Debug)]
 pub(super) struct Round {
     pub(super) place: usize,
-    /// The first server to which it was sent, and how often.
+    /// The first server to which the request was sent, and how often it was sent there.
     pub(super) to: usize,
     pub(super) count: u32,
     /// When it was sent last.
@@ -26,11 +26,13 @@ pub(super) struct Lane {
     pub(super) shown: ShownState,
     pub(super) standing: Standing,
     pub(super) applied: u64,
-    /// The last index that the snapshot covers, and the terms of the entries after it.
+    /// The index and the term of the last entry that the snapshot covers.
     base: (u64, u64),
+    /// The terms of the entries after `base`. 0 stands for an unknown term.
     terms: Vec<u64>,
     /// The last value of each variable that the submission watches.
     pub(super) watched: BTreeMap<String, String>,
+    /// The last term in which it has sent an AppendEntries.
     pub(super) led: u64,
     /// The term and the candidate of its last vote.
     pub(super) vote: Option<(u64, usize)>,
@@ -51,7 +53,7 @@ pub(super) struct Lane {
     pub(super) round: Option<Round>,
     /// Its last event that is not quiet.
     pub(super) last_event: Option<usize>,
-    /// Its event that changed last, and when. New messages can change an old event.
+    /// The event that was last added or extended, and when. New messages can extend an old event.
     pub(super) latest: Option<(usize, u64)>,
     /// The first index at which the log differs from that of the last event.
     changed_from: Option<u64>,
@@ -67,7 +69,7 @@ impl Lane {
         self.applied = 0;
     }
 
-    /// The server has applied everything up to `index`, so it believes that this is committed.
+    /// Notes that the server has applied everything up to `index`, and so considers it committed.
     pub(super) fn apply(&mut self, index: u64) {
         self.applied = index;
         self.shown.commit = self.shown.commit.max(index);
@@ -90,8 +92,8 @@ impl Lane {
         self.terms.get(usize::try_from(place).ok()?).copied()
     }
 
-    /// The log has these terms after `prev`. An entry that conflicts is removed with all later
-    /// ones. Returns whether there are new entries, and how many old ones were removed.
+    /// Stores entries with these `terms` after index `prev`. A conflicting entry is removed with
+    /// all later ones. Returns whether there are new entries, and how many old ones were removed.
     pub(super) fn add_entries(&mut self, prev: u64, terms: &[u64]) -> (bool, u64) {
         let before = self.last_entry();
         let mut is_new = false;
@@ -115,7 +117,7 @@ impl Lane {
         (is_new, 0)
     }
 
-    /// The log ends at `index`. Entries in between that are not known get term 0.
+    /// Truncates or extends the log so that it ends at `index`. Unknown entries get term 0.
     pub(super) fn set_last_index(&mut self, index: u64) {
         let length = usize::try_from(index.saturating_sub(self.base.0)).unwrap_or(usize::MAX);
         if length != self.terms.len() && length < 1 << 20 {
@@ -154,7 +156,8 @@ impl Lane {
         (self.reported.commit.unwrap_or_default() < commit).then_some(commit)
     }
 
-    /// The changes since the last call. If an event sums up several, their last time counts.
+    /// Returns the changes since the last call. `until` is set to `now`, so an event that merges
+    /// several changes has the time of the last one.
     pub(super) fn take_change(&mut self, now: u64) -> Change {
         fn update<T: Copy + Default + PartialEq>(reported: &mut Option<T>, new: T) -> Option<T> {
             let before = reported.replace(new).unwrap_or_default();

@@ -2,7 +2,7 @@
 
 const ALONE: &str = "cut off";
 
-/// The links between servers, and the words of the last event about each server.
+/// The links between the servers of a group, and the text of the last link event of each server.
 #[derive(Default)]
 pub(super) struct Links {
     servers: usize,
@@ -27,7 +27,7 @@ impl Links {
         self.passes[from * self.servers + to]
     }
 
-    /// Whether the last event about `server` said that it is cut off.
+    /// Whether the last link event of `server` reported it as cut off.
     pub(super) fn was_alone(&self, server: usize) -> bool {
         self.reported[server] == ALONE
     }
@@ -39,8 +39,9 @@ impl Links {
             && others.all(|other| !self.passes(server, other) && !self.passes(other, server))
     }
 
-    /// The servers whose links changed since the last call, with the new state in words. Only
-    /// servers that are `up` count; the words leave out others that are cut off from all.
+    /// Returns the servers whose links have changed since the last call, each with a description of
+    /// its links. Only servers that are `up` count. A description leaves out peers that are cut off
+    /// from all.
     pub(super) fn changes(&mut self, up: impl Fn(usize) -> bool) -> Vec<(usize, String)> {
         if !std::mem::take(&mut self.is_changed) {
             return Vec::new();

@@ -10,7 +10,8 @@ use crate::lines::line_of;
 use crate::state::{Compound, Fields, Version, brief};
 
 const VALUE_CHARS: usize = 200;
-/// A struct in the state gets a row for each of its fields. So does a longer one in that struct.
+/// A struct field of the state gets a row for each of its own fields. A struct nested in it does
+/// too, if its text is longer than this.
 const STRUCT_CHARS: usize = 60;
 const DEPTH_MAX: usize = 2;
 

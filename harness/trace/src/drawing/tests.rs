@@ -1,4 +1,4 @@
-//! The events of the drawing, and how it sums up repeated ones.
+//! Tests the events of a drawing, and how repeated ones are merged.
 
 use std::time::Duration;
 
@@ -117,7 +117,7 @@ fn told() -> Drawing<'static> {
     drawing
 }
 
-/// The words of the event that the picture marks if this act broke a rule.
+/// The text of the event that the picture marks if `act` broke a rule.
 fn marked(act: Act) -> Option<String> {
     let mut drawing = told();
     drawing.broken(&Violation::new(Breach::OUT_OF_ORDER, "one thing", "another").by(act));

@@ -1,4 +1,5 @@
-//! The kinds of events, and their words. The drawing works with the kinds, and writes the words last.
+//! The kinds of events, and their text. The drawing works with the kinds, and formats the text
+//! last.
 
 use std::fmt;
 
@@ -12,7 +13,8 @@ pub(super) enum Happening {
         term: u64,
     },
     AsksForPreVotes,
-    /// The first AppendEntries of a term. `votes` are the known votes, and the size of the group.
+    /// The first AppendEntries of a term. `votes` has the number of known votes and the size of the
+    /// group.
     Leads {
         term: u64,
         votes: Option<(usize, usize)>,
@@ -71,9 +73,10 @@ pub(super) enum Happening {
 
     /// The log of a leader grows. The event has the indexes.
     NewEntries,
-    /// The event has the indexes.
+    /// A server applies entries. The event has the indexes.
     Applies,
-    /// An event that the drawing never merges or looks into, such as a fault or a printed line.
+    /// An event that is only text, such as a fault or a printed line. The drawing never merges or
+    /// inspects it.
     Message(String),
 }
 
@@ -89,7 +92,7 @@ pub(super) enum Refusal {
     Unexplained,
 }
 
-/// An event, and how it came about.
+/// An event, and how its request was delivered.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Description {
     pub(super) what: Happening,
@@ -114,7 +117,7 @@ impl From<Happening> for Description {
 }
 
 impl Description {
-    /// The words of an event about the entries in `span`.
+    /// The text of an event about the entries in `span`.
     pub(super) fn describe(&self, span: Option<Span>, repeats: Repeats) -> String {
         let mut text = self.what.to_string();
         if let (Happening::NewEntries | Happening::Applies, Some(span)) = (&self.what, span) {

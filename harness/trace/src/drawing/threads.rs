@@ -7,8 +7,8 @@ use labrt_host::{Failure, FailureKind};
 /// A picture with more threads would be hard to read.
 const THREADS_MAX: usize = 8;
 
-/// The threads that wait while others need a lock of theirs, with those others and with the threads
-/// that they need. Empty if no thread blocks another.
+/// Returns the threads that wait while holding a lock that others need, together with those others
+/// and with the threads that they wait for. Empty if no thread blocks another.
 pub(super) fn threads(failure: &Failure) -> Vec<Thread> {
     let reports = &failure.threads;
     let needs = |report: &ThreadReport, other: &ThreadReport| {

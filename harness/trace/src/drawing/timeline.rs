@@ -13,7 +13,8 @@ use super::threads::threads;
 use crate::lines::line_of;
 use crate::recording::{Entry, Trace};
 
-/// The picture of a run that was recorded for one, and that has ended with `failure`.
+/// Draws the picture of `trace`, which must have been recorded with a timeline. `failure` is how
+/// the run ended.
 pub fn draw(trace: &Trace, failure: Option<&Failure>) -> Picture {
     let mut drawing = Drawing::new(trace);
     for (at, entry) in trace.timeline.iter().flatten() {
@@ -27,7 +28,7 @@ pub fn draw(trace: &Trace, failure: Option<&Failure>) -> Picture {
             }
         }
     }
-    // An earlier violation of a rule stays the failure.
+    // If a violation has already ended the trace, it remains the failure.
     if !trace.is_over
         && let Some(failure) = failure
     {
@@ -40,7 +41,8 @@ pub fn draw(trace: &Trace, failure: Option<&Failure>) -> Picture {
 impl Drawing<'_> {
     pub(super) fn on_event(&mut self, event: &Event, place: Option<Place>) {
         use ServerEvent::{Crashes, Link, Starts};
-        // A scenario changes many links in a row. The next other event sums them up.
+        // A scenario changes many links in a row, so they are drawn together at the next event of
+        // another kind.
         if !matches!(
             event,
             Event::Group(_)

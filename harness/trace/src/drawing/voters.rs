@@ -25,7 +25,8 @@ impl Drawing<'_> {
         self.latest_voters.insert(group, (0, initial_voters.clone()));
     }
 
-    /// A test repeats its call all the time, so only a new target or a new term makes an event.
+    /// Adds an event for a call of `change_voters`. A test repeats that call constantly, so only a
+    /// new target or a new term gets an event.
     pub(super) fn gets_target(&mut self, server: usize, target: &ServerSet) {
         let lane = &mut self.lanes[server];
         let given = Some((lane.shown.term, target.clone()));
@@ -70,8 +71,8 @@ impl Drawing<'_> {
         event.now.voters = Some(voters);
     }
 
-    /// The lanes change when a configuration is first applied, since a removed server may never
-    /// hear of it.
+    /// Adds an event for each server that `voters` adds or removes. This happens when any server
+    /// first applies the configuration, because a removed server may never learn of it.
     fn move_voters(&mut self, group: GroupIndex, index: u64, voters: &Voters) {
         let Some((_, before)) = self.latest_voters.get(&group).filter(|it| it.0 < index) else {
             return;

@@ -13,7 +13,7 @@ use super::threads::Context;
 const KEPT_BYTES_MAX: usize = 2000;
 const DETAIL_CHARS_MAX: usize = 240;
 
-/// A request, and everything that became of it.
+/// A request, and everything that happened to it.
 #[derive(Clone)]
 pub struct Call {
     /// The calling party.
@@ -28,7 +28,8 @@ pub struct Call {
     pub rpc: Rpc,
     /// The entry that the request names: the previous one, or the last one of a log or a snapshot.
     pub entry: EntryId,
-    /// The terms of its entries, each with their number. A leader may repeat its whole log in each request.
+    /// The terms of its entries, as pairs of a term and a count. This saves memory, because a
+    /// leader may repeat its whole log in each request.
     pub terms: SmallVec<[(u64, usize); 1]>,
     /// The contents of the request.
     pub request: Body,
@@ -39,7 +40,7 @@ pub struct Call {
     pub sender: Option<Context>,
     /// The time at which its handler began.
     pub arrived: Option<Duration>,
-    /// The place of the call that the network has repeated with this one.
+    /// If the network has duplicated the request: the index of the original call.
     pub(crate) original: Option<usize>,
     /// The thread that handles it.
     pub handler: Option<u64>,
@@ -52,13 +53,14 @@ pub struct Call {
     pub resumed_at: Option<Place>,
 }
 
-/// The bytes of a message. They are empty if the trace has kept only words for them.
+/// The bytes of a message. They are empty if the trace has kept only a summary.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Body {
     bytes: Vec<u8>,
     /// The size in the network.
     pub byte_count: usize,
-    /// The words for a sentence, and those for the picture.
+    /// The two texts that replace the bytes: a brief one for a sentence, and a detailed one for the
+    /// picture.
     summary: Option<Box<(String, String)>>,
 }
 
@@ -67,7 +69,7 @@ impl Body {
         Self { bytes: bytes.to_vec(), byte_count: bytes.len(), summary: None }
     }
 
-    /// Keeps only words for a long message.
+    /// Replaces the bytes of a long message by a summary.
     pub(super) fn shortened(self) -> Self {
         if self.byte_count <= KEPT_BYTES_MAX {
             return self;
@@ -107,7 +109,7 @@ impl Call {
         self.rpc.term().and(self.answer)
     }
 
-    /// Whether a follower has accepted it, or a voter has granted it.
+    /// Whether a follower has accepted the request, or a voter has granted it.
     pub fn is_accepted(&self) -> bool {
         self.raft_reply().is_some_and(|reply| {
             let has_no_later_term = reply.term <= self.rpc.term();
@@ -120,7 +122,8 @@ impl Call {
         if self.rpc == Rpc::PreVote { self.answer } else { None }
     }
 
-    /// Whether both replies have the same contents. Their shortened words may hide a difference.
+    /// Whether both calls got the same reply. Compares the bodies, because their shortened
+    /// descriptions may hide a difference.
     pub fn has_reply_of(&self, other: &Self) -> bool {
         self.reply.as_ref().map(|(_, body)| body) == other.reply.as_ref().map(|(_, body)| body)
     }

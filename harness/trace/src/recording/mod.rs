@@ -1,4 +1,5 @@
-//! The one trace of a run: all calls, the actions of the servers, and the reason why each thread ran.
+//! Records the trace of a run: all calls, the actions of the servers, and the reason why each
+//! thread ran.
 
 mod call;
 mod prints;

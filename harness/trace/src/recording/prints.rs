@@ -11,7 +11,7 @@ use lab_record::system::{nameless_file, redirect};
 
 const LINE_CHARS_MAX: usize = 400;
 
-/// Sends stdout and stderr of this process into a file without a name, until it is dropped.
+/// Redirects stdout and stderr of this process to an anonymous file, until it is dropped.
 pub struct Prints {
     file: File,
     read_bytes: u64,
@@ -24,8 +24,8 @@ pub struct Prints {
     _turn: Turn,
 }
 
-/// The right to redirect the streams. A second run in the same process would take the first one's file
-/// for the original, and the output would stay there.
+/// The exclusive right to redirect the streams. Without it, a second run in the same process would
+/// mistake the first run's file for the original stream, and would later restore that file.
 #[cfg(unix)]
 struct Turn;
 
@@ -50,7 +50,7 @@ impl Drop for Turn {
 }
 
 impl Prints {
-    /// Fails if another run of this process catches the output already.
+    /// Starts capturing. Fails if another run in this process is already capturing the output.
     #[cfg(unix)]
     pub fn catch() -> io::Result<Self> {
         use std::os::fd::AsFd;
@@ -67,7 +67,7 @@ impl Prints {
         Ok(Self { file, read_bytes: 0, unfinished: Vec::new(), original, _turn: turn })
     }
 
-    /// Only a Unix can redirect the streams.
+    /// Always fails, because the streams can only be redirected on Unix.
     #[cfg(not(unix))]
     pub fn catch() -> io::Result<Self> {
         Err(io::ErrorKind::Unsupported.into())
@@ -75,7 +75,7 @@ impl Prints {
 
     /// The lines that were completed since the last call.
     pub(super) fn new_lines(&mut self) -> Vec<String> {
-        // The streams write at the position of the file, so it must be at the end again afterwards.
+        // The streams share the file's position, so the read must leave it at the end.
         if self.file.stream_position().is_ok_and(|end| self.read_bytes < end)
             && self.file.seek(SeekFrom::Start(self.read_bytes)).is_ok()
         {

@@ -23,7 +23,7 @@ pub struct Recorder(Arc<Mutex<Sources>>);
 struct Sources {
     trace: Trace,
     journal: Journal,
-    /// The output of the submission, if it can be caught.
+    /// The output of the submission, if it can be captured.
     prints: Option<Prints>,
 }
 
@@ -39,7 +39,7 @@ pub enum Purpose {
 }
 
 impl Recorder {
-    /// Catches the output of this process, until [`Recorder::end`].
+    /// Makes a recorder. It captures the output of this process until [`Recorder::end`].
     pub fn new(purpose: Purpose) -> Self {
         let trace = Trace {
             timeline: (purpose != Purpose::Trail).then(Vec::new),
@@ -82,7 +82,8 @@ impl Recorder {
         event(trace);
     }
 
-    /// Gives `change` the states, and the reason why `thread` runs. `None` if they are not recorded.
+    /// Calls `change` with the recorded states and the trigger of `thread`. Returns `None` if
+    /// states are not being recorded.
     fn add_to_states<R>(
         &self,
         thread: u64,

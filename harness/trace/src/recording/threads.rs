@@ -11,7 +11,7 @@ use smallvec::SmallVec;
 use super::timeouts::Timeouts;
 use crate::trigger::Trigger;
 
-/// A thread remembers only its first lines. They show which function it began in.
+/// The number of lines that are kept for a thread. The first few show which function it began in.
 const PLACES_MAX: usize = 4;
 
 /// A thread at one moment.
@@ -20,55 +20,58 @@ pub struct Context {
     pub thread: u64,
     pub place: Place,
     pub trigger: Trigger,
-    /// The number of critical sections that had begun. Several may have the same time.
+    /// The number of critical sections that had begun. It orders sections that have the same time.
     pub section_count: usize,
 }
 
 /// The way in which a wait for a channel or a condition has ended.
 #[derive(Clone, Copy, Debug)]
 pub enum WaitEnd {
-    /// This thread has ended it at this time. Its place is its last lock in its own crate.
+    /// The thread in the context woke the waiter at this time. The context's `place` is the last
+    /// lock that this thread took in its own crate.
     Woken(Context, Duration),
-    /// The wait at this line has run out after this time.
+    /// The wait at this line timed out after this duration.
     Timeout(Place, Duration),
 }
 
-/// The things that the journal shows of one thread.
+/// What the journal shows about one thread.
 pub struct Thread {
     /// Its name, as in reports.
     pub name: String,
     /// The number of its machine.
     pub machine: Option<u32>,
-    /// The line that has started it.
+    /// The line that spawned the thread.
     pub spawned_at: Place,
-    /// Whether `make` has started it. Such a thread mostly runs as long as its server.
+    /// Whether `make` spawned the thread. Such a thread usually runs as long as its server.
     pub is_of_make: bool,
-    /// Whether the test has started it, to call a method.
+    /// Whether the test spawned the thread, to call a method.
     pub is_of_test: bool,
     /// The reason why it runs.
     pub trigger: Trigger,
-    /// Its last line in its own crate, and the time at which it was there.
+    /// For a thread of `make`: its last line in the crate that spawned it, and when it was there.
     pub last_step: Option<(Place, Duration)>,
     /// The beginning of its last wait.
     pub waited_since: Option<Duration>,
     /// The end of its last wait for a channel or a condition.
     pub wait_end: Option<WaitEnd>,
-    /// Its last lock in its own crate.
+    /// For a thread of `make`: its last lock in the crate that spawned it.
     own_lock: Option<Place>,
     /// The first lines at which it took a lock, waited or woke another thread.
     pub places: SmallVec<[Place; PLACES_MAX]>,
     /// The time of its first lock.
     pub first_lock: Option<Duration>,
-    /// Its last lock, unless it has waited or handed something over since.
+    /// Its last lock, unless it has waited or sent on a channel since.
     last_lock: Option<Place>,
-    /// Its last call, and whether it has yet to show where it goes on after that.
+    /// The index of its last RPC.
     calling: Option<usize>,
+    /// Whether that RPC has returned, and the thread's next line is not known yet.
     is_resuming: bool,
-    /// The thread from which it last received a message of a channel.
+    /// The thread that sent the last message that this thread received from a channel.
     pub(crate) sender: Option<Context>,
 }
 
-/// A thread took a lock twice without a wait, and another thread of its machine took one in between.
+/// A gap between two critical sections: a thread took a lock twice without a wait, and another
+/// thread on its machine took one in between.
 pub struct Gap {
     /// The time of the second lock.
     pub at: Duration,
@@ -80,7 +83,7 @@ pub struct Gap {
     pub first: Place,
     /// The line of its second lock.
     pub second: Place,
-    /// The line of the other thread.
+    /// The line at which the other thread took its lock.
     pub other: Place,
 }
 
@@ -92,18 +95,20 @@ pub struct Threads {
     pub(crate) section_count: usize,
     /// The thread that last took a lock on each machine.
     lockers: BTreeMap<u32, Position>,
-    /// The call whose handler is the next thread that starts, and its method.
+    /// The index and the method of the call that is arriving. The next thread to start is its
+    /// handler.
     pub(crate) arriving: Option<(usize, &'static str)>,
 }
 
-/// Something that an entry of the journal shows about a call.
+/// What a journal entry reveals about a call: its handler thread, or the line at which its caller
+/// resumed.
 pub(crate) enum News {
     Handler(usize, u64),
     Resumed(usize, Place),
 }
 
 impl Thread {
-    /// Whether it is a thread of `make`, and this line is in the crate that has started it.
+    /// Whether `make` spawned this thread, and `place` is in the crate that spawned it.
     fn is_at_home(&self, place: Place) -> bool {
         self.is_of_make && are_of_one_crate(self.spawned_at.file(), place.file())
     }
@@ -228,7 +233,8 @@ impl Threads {
     }
 
     fn wakes(&mut self, by: Position, woken: Position, operation: Operation, at: Duration) {
-        // A receiver that makes room gets the message of the thread that it wakes.
+        // If a blocked sender is woken, the message goes the other way: to the receiver that woke
+        // it.
         let (from, to) = if operation == Operation::Send { (woken, by) } else { (by, woken) };
         if from.machine != to.machine {
             return;
@@ -263,7 +269,8 @@ fn is_delay(operation: Operation) -> bool {
     matches!(operation, Operation::Lock | Operation::Read | Operation::Write | Operation::Stall)
 }
 
-/// Whether such a wait is for another thread, so that its deadline is a timeout and no pause.
+/// Whether such a wait is for another thread, so that reaching its deadline is a timeout and not a
+/// sleep.
 fn is_for_news(operation: Operation) -> bool {
     matches!(operation, Operation::ConditionWait | Operation::Receive | Operation::Send)
 }

@@ -8,13 +8,13 @@ use labrt_host::Place;
 /// The waits at one line.
 #[derive(Clone, Copy, Default)]
 pub struct Waits {
-    /// The number of all of them.
+    /// The total number of waits.
     pub count: u64,
-    /// The number of those that have run out.
+    /// The number of waits that timed out.
     pub timeout_count: u64,
-    /// The length of the longest one that has run out.
+    /// The length of the longest wait that timed out.
     pub length: Duration,
-    /// The length of the shortest.
+    /// The length of the shortest wait that timed out.
     length_min: Option<Duration>,
 }
 
@@ -34,8 +34,9 @@ impl Timeouts {
         waits.length_min = Some(waits.length_min.map_or(length, |it| it.min(length)));
     }
 
-    /// The lines with a fixed timeout that runs out in most waits, and not in most waits of the run that
-    /// has `passed`; or that has never run out there. Each comes with its waits in both runs.
+    /// Returns the lines whose fixed timeout expires in this run, but never in the run that
+    /// `passed`, or in most waits here but not in most waits there. Each line comes with its waits
+    /// in both runs.
     pub fn unlike<'a>(&'a self, passed: &'a Self) -> impl Iterator<Item = (Place, Waits, Waits)> {
         self.0.iter().filter_map(|(place, here)| {
             let there = passed.0.get(place).copied().unwrap_or_default();
@@ -57,7 +58,7 @@ impl Waits {
 mod tests {
     use super::*;
 
-    /// Four waits at one line. Those with a length in milliseconds run out.
+    /// Makes four waits at one line. One of them times out for each of `lengths`, in milliseconds.
     fn run(lengths: &[u64]) -> Timeouts {
         let mut timeouts = Timeouts::default();
         let place = Place::caller();

@@ -23,7 +23,7 @@ use super::timeouts::Timeouts;
 use super::variables::Watched;
 use crate::state::StateHistory;
 
-/// Everything that is known of one run.
+/// Everything that was recorded about one run.
 #[derive(Default)]
 pub struct Trace {
     /// All events in their order. `None` if nobody will draw them.
@@ -34,9 +34,9 @@ pub struct Trace {
     pub(crate) directory: Arc<Parties>,
     /// Whether a rule is broken, which ends the trace.
     pub(crate) is_over: bool,
-    /// In the order in which they were sent. A request that arrives twice is two calls.
+    /// All calls, in the order in which they were sent. A request that arrives twice is two calls.
     pub calls: Vec<Call>,
-    /// The places in `calls`, by the network's number of the call.
+    /// Maps the network's number for a call to its indexes in `calls`.
     pub(crate) numbers: BTreeMap<u64, SmallVec<[usize; 1]>>,
     /// The actions of all servers, in order.
     pub actions: Vec<ServerAction>,
@@ -54,7 +54,8 @@ pub struct Trace {
     pub voters: Vec<VotersAnswer>,
     /// The reason why each thread ran.
     pub threads: Threads,
-    /// The timeouts of the same trial with an ordinary value of one parameter, if it passes then.
+    /// The timeouts of the same trial when one parameter has its ordinary value, if the trial then
+    /// passes.
     pub timeouts_if_passed: Option<Timeouts>,
     /// The times of the saves that have erased a snapshot, in microseconds.
     pub(crate) erasing_saves: BTreeSet<u64>,
@@ -69,7 +70,7 @@ pub struct Trace {
 pub(crate) enum Entry {
     /// An event of the cluster, and the line at which it happened.
     Cluster(Box<Event>, Option<Place>),
-    /// A stage of the call at this place in [`Trace::calls`].
+    /// A stage of the call at this index in [`Trace::calls`].
     Message(usize, Stage),
     /// A thread has logged a line, or has shown a variable.
     Journal(Box<JournalEntry>),
@@ -92,29 +93,29 @@ pub struct ServerAction {
 /// The kind of a [`ServerAction`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum ActionKind {
-    /// The number is a place in [`Trace::calls`].
+    /// The server sends the request of the call at this index in [`Trace::calls`].
     Sends(usize),
-    /// It replies to the call at this place.
+    /// The server replies to the call at this index.
     Answers(usize),
-    /// It applies this index.
+    /// The server applies the entry at this log index.
     Delivers(u64),
-    /// It applies a snapshot up to this index.
+    /// The server applies a snapshot up to this log index.
     DeliversSnapshot(u64),
-    /// It saves something new.
+    /// The server saves something new.
     Saves(SaveChange),
     /// `start` has returned this index.
     Accepts(u64),
-    /// It returns its state to the test.
+    /// The server returns its state to the test.
     Tells(State),
-    /// The test asks it to make this peer its successor.
+    /// The test asks the server to transfer its leadership to this peer.
     Transfers(usize),
     /// `confirm_read` has returned.
     Reads(OpenRead, Result<u64, Declined>),
-    /// `change_voters` has returned, for the target at this place in [`Trace::targets`].
+    /// `change_voters` has returned, for the target at this index in [`Trace::targets`].
     AnswersTarget(usize, Result<(), Declined>),
-    /// It gives the answer at this place in [`Trace::voters`].
+    /// `voters_at` has returned the answer at this index in [`Trace::voters`].
     NamesVoters(usize, AskedFor),
-    /// It starts again.
+    /// The server restarts.
     Restarts,
 }
 
@@ -122,7 +123,7 @@ pub enum ActionKind {
 pub struct SentEntry {
     /// The time at which it was first sent.
     pub at: Duration,
-    /// The leader that did that.
+    /// The leader that first sent it.
     pub by: Party,
     /// The bytes of its command.
     pub command: Vec<u8>,
@@ -136,9 +137,9 @@ pub struct Operation {
     pub client: usize,
     /// The request to its clerk.
     pub request: ClientRequest,
-    /// Its beginning.
+    /// The time at which the operation was called.
     pub called: Duration,
-    /// Its end.
+    /// The time at which it returned.
     pub returned: Option<Duration>,
     /// Its result as text. Empty until it returns.
     pub answer: String,
@@ -150,21 +151,21 @@ pub struct Query {
     pub at: Duration,
     /// The party that has asked.
     pub by: Party,
-    /// `None` for the latest one.
+    /// The number of the requested configuration. `None` for the latest one.
     pub asked: Option<u64>,
-    /// The number in the answer.
+    /// The number of the returned configuration.
     pub got: u64,
 }
 
 impl Trace {
-    /// Whether the save at this time has replaced a snapshot by none.
+    /// Whether the save at this time replaced a snapshot with an empty one.
     pub fn has_erased_snapshot(&self, at_us: u64) -> bool {
         self.erasing_saves.contains(&at_us)
     }
 }
 
 impl Operation {
-    /// `None` unless it is for a key/value service with a log.
+    /// The key/value request. `None` unless the operation is for a key/value service with a log.
     pub fn input(&self) -> Option<&KvInput> {
         match &self.request {
             ClientRequest::Kv(input) => Some(input),

@@ -7,7 +7,7 @@ use lab_picture::micros;
 use lab_record::{VariableChange, Variables};
 use labrt_host::watch::{Action, JournalEntry};
 
-/// With these limits, they fit into the record of a process.
+/// These limits keep the variables small enough for a record.
 const CHANGES_MAX: usize = 30_000;
 const VALUE_CHARS_MAX: usize = 300;
 
@@ -35,7 +35,7 @@ impl Watched {
         }
     }
 
-    /// `server_on` returns the name of the server on a machine.
+    /// Converts the changes for a record. `server_on` returns the name of the server on a machine.
     pub(super) fn into_variables(self, server_on: impl Fn(u32) -> Option<String>) -> Variables {
         let changes = self.changes.into_iter().filter_map(|(at_us, machine, name, value)| {
             Some(VariableChange {

@@ -1,4 +1,4 @@
-//! Fills the trace while the run goes on.
+//! Adds events and messages to the trace during the run.
 
 use std::time::Duration;
 
@@ -15,16 +15,17 @@ use super::threads::{Context, News};
 use super::trace::{ActionKind, Entry, Operation, Query, SentEntry, ServerAction, Trace};
 use crate::lines::line_of;
 
-/// A trace with more bytes of messages keeps only what a picture needs, and gives no trail to later events.
+/// After this many bytes of messages, the trace keeps only what a picture needs, and later events
+/// get no trail.
 const BYTES_MAX: usize = 64 << 20;
 
 impl Trace {
-    /// Whether it has everything that a trail needs.
+    /// Whether the trace is within its size limit, and so has everything that a trail needs.
     pub fn is_whole(&self) -> bool {
         self.byte_count <= BYTES_MAX
     }
 
-    /// Whether it had that until after this time.
+    /// Whether the trace has everything that a trail needs up to the time `at`.
     pub fn is_whole_until(&self, at: Duration) -> bool {
         self.is_whole() || self.actions.last().is_some_and(|last| at < last.at)
     }
@@ -40,7 +41,7 @@ impl Trace {
             watched.read(&entry);
         }
         if let watch::Action::Logs { .. } | watch::Action::Watches(..) = entry.action {
-            // The probes of an audit are not part of the picture that it checks.
+            // The lines and variables that an audit adds stay out of the picture that it checks.
             if self.watched.is_none() {
                 self.push(Entry::Journal(Box::new(entry)));
             }
@@ -61,7 +62,7 @@ impl Trace {
         self.machines.get(&machine).copied()
     }
 
-    /// `None` unless the run was recorded for them.
+    /// The watched variables. `None` unless the run was recorded for them.
     pub fn into_variables(mut self) -> Option<Variables> {
         Some(self.watched.take()?.into_variables(|machine| {
             let Party::Server(id) = self.party_on(machine)? else { return None };
@@ -110,7 +111,7 @@ impl Trace {
         self.push(Entry::Cluster(Box::new(event), place));
     }
 
-    /// Returns the line of the event, if that is known.
+    /// Records an event of `server`. Returns the source line of the event, if that is known.
     fn see_server(&mut self, server: Party, event: &ServerEvent) -> Option<Place> {
         // The thread of a service has just received the apply message.
         let delivering = || self.threads.all.get(&position()?.thread)?.sender;
@@ -275,7 +276,8 @@ impl Trace {
         self.add(from, ActionKind::Sends(place), sender);
     }
 
-    /// Keeps the entries of a request, and returns their terms as a [`Call`] has them.
+    /// Records the entries of a request, and returns their terms in the form that a [`Call`]
+    /// stores.
     fn appends(&mut self, by: Party, args: &AppendArgs<'_>) -> SmallVec<[(u64, usize); 1]> {
         for (index, entry) in (args.prev.index + 1..).zip(&args.entries) {
             let (Some(group), Some(entry)) = (by.group(), entry) else { continue };
@@ -292,7 +294,8 @@ impl Trace {
         runs.map(|run| (run[0].map_or(0, |entry| entry.term), run.len())).collect()
     }
 
-    /// The operations of a lock consist of those of its clerk, so the innermost one ends.
+    /// Ends the client's innermost open operation. Operations nest, because those of a distributed
+    /// lock consist of those of its clerk.
     fn ends_operation(&mut self, client: usize, answer: &str) {
         let is_open = |it: &&mut Operation| it.client == client && it.returned.is_none();
         if let Some(operation) = self.operations.iter_mut().rfind(is_open) {

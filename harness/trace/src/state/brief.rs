@@ -4,12 +4,12 @@ use lab_record::counted;
 
 use super::syntax::{Bracket, Compound, Item};
 
-/// An element of a list, or a key, has this much room.
+/// The most characters for an element of a list, or for a key.
 const ELEMENT_CHARS: usize = 20;
-/// A list of numbers that is longer than any cluster most likely holds bytes.
+/// A list with more numbers than this is longer than any cluster, so it most likely holds bytes.
 const NUMBERS_MAX: usize = 12;
 
-/// `text` in about `room` characters.
+/// Shortens `text` to about `room` characters.
 pub(crate) fn brief(text: &str, room: usize) -> String {
     if text.len() <= room {
         return escaped(text);
@@ -29,7 +29,7 @@ pub(crate) fn brief(text: &str, room: usize) -> String {
     format!("{}{open}{inner}{close}", compound.name)
 }
 
-/// Whether the elements tell a reader nothing.
+/// Whether the items look like raw bytes, which mean nothing to a reader.
 pub(super) fn is_opaque(items: &[Item<'_>]) -> bool {
     NUMBERS_MAX < items.len() && items.iter().all(|item| item.value.parse::<u8>().is_ok())
 }
@@ -38,7 +38,8 @@ fn count(items: &[Item<'_>]) -> String {
     counted(items.len(), "item", "items")
 }
 
-/// The end of a list, where a log changes. Elements that look alike are counted.
+/// Formats the last elements of a list, because a log changes at its end. A run of elements that
+/// look alike is shown once, with a count.
 pub(super) fn last_elements(items: &[Item<'_>], room: usize) -> String {
     let mut runs: Vec<(String, usize)> = Vec::new();
     let mut used = 0;
@@ -65,8 +66,8 @@ pub(super) fn last_elements(items: &[Item<'_>], room: usize) -> String {
     parts.join(", ")
 }
 
-/// All elements of a list have one type, so a struct needs no name. It keeps only its simple fields, so the
-/// entries of one term look alike.
+/// Shortens an element of a list. A struct loses its name, since all elements have one type. It
+/// keeps only its simple fields, so that the log entries of one term look alike.
 fn element(text: &str, room: usize) -> String {
     const FIELDS_MAX: usize = 3;
     if room == 0 {
@@ -84,7 +85,7 @@ fn element(text: &str, room: usize) -> String {
     format!("{{{}}}", parts.join(", "))
 }
 
-/// The beginning of a struct, a map, a set or a tuple.
+/// Formats as many of the first items of a struct, a map, a set or a tuple as fit in `room`.
 pub(super) fn first_items(items: &[Item<'_>], room: usize) -> String {
     const ITEM_CHARS_MIN: usize = 12;
     let mut parts = Vec::new();
@@ -114,7 +115,7 @@ fn keyed(item: &Item<'_>, room: usize) -> String {
     }
 }
 
-/// An append changes the end of a text, so that stays too.
+/// Shortens `text` by cutting out its middle. The end stays, because an append changes it.
 pub(super) fn without_middle(text: &str, room: usize) -> String {
     let count = text.chars().count();
     if count <= room {

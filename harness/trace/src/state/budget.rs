@@ -1,5 +1,5 @@
-//! Limits the text that a replay formats. A state with a long log has some 100 kB, and a run may have
-//! 100,000 critical sections.
+//! Limits how much `Debug` text a replay formats. A state with a long log has some 100 kB, and a
+//! run may have 100,000 critical sections.
 //!
 //! The first replay records all sections until its budget is spent, which is enough for most failures.
 //! Otherwise a second replay records the sections that matter.
@@ -10,20 +10,21 @@ use super::section::Section;
 
 /// The budget of the first replay.
 const FIRST_BYTES: usize = 6 << 20;
-/// It grows by this much with each section. So the first replay still samples the size of the states.
+/// The budget grows by this much with each section, so that the first replay keeps sampling the
+/// size of the states.
 const BYTES_PER_SECTION: usize = 32;
 /// The second replay plans this much for each of three groups of sections. See [`plan`].
 const PLANNED_BYTES: usize = 4 << 20;
-/// The plan rests on estimates. This is the real limit.
+/// The hard limit of the second replay, whose plan is based only on estimates.
 const SECOND_BYTES: usize = 32 << 20;
 
 /// The sections that a replay records.
 #[derive(Clone, Debug, Default)]
 pub enum Selection {
-    /// The first ones.
+    /// All sections from the start, as far as the budget allows.
     #[default]
     Beginning,
-    /// Those at these places among all sections.
+    /// The sections with these indexes.
     Only(BTreeSet<usize>),
 }
 
@@ -38,7 +39,7 @@ impl Budget {
         Self { selection, spent_bytes: 0 }
     }
 
-    /// Whether to record the section at this place.
+    /// Whether to record the section with this index.
     pub(super) fn admits(&self, section: usize) -> bool {
         match &self.selection {
             Selection::Beginning => self.spent_bytes < FIRST_BYTES + section * BYTES_PER_SECTION,
@@ -46,7 +47,7 @@ impl Budget {
         }
     }
 
-    /// Whether even a section that has begun must be given up.
+    /// Whether the hard limit is reached, so that even a section in progress must be dropped.
     pub(super) fn is_exhausted(&self) -> bool {
         SECOND_BYTES <= self.spent_bytes
     }
@@ -56,8 +57,9 @@ impl Budget {
     }
 }
 
-/// Adds to the `selected` sections the first `related` ones, the last suspect ones, and the last ones of all.
-/// Only those that are in time count.
+/// Plans the second replay. Adds three groups of sections to `selected`: the first `related` ones,
+/// the last suspect ones, and the last ones of all. Only sections that satisfy `is_in_time` are
+/// added.
 pub(super) fn plan(
     sections: &[Section],
     mut selected: BTreeSet<usize>,
@@ -83,8 +85,8 @@ pub(super) fn plan(
     Selection::Only(selected)
 }
 
-/// The servers of a run have states of a similar size, which mostly grows. So a section that was not
-/// recorded is estimated from the larger one of the last two that were.
+/// Estimates the bytes that each section needs. The servers of a run have states of a similar size,
+/// which mostly grows. So the estimate uses the larger of the last two recorded states.
 fn estimated_bytes(sections: &[Section]) -> Vec<usize> {
     let mut samples = [0; 2];
     let estimate = |section: &Section| {

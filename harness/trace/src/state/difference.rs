@@ -9,13 +9,13 @@ use super::syntax::{Bracket, Compound, Item, is_name};
 
 /// The room for each side of a change. Shorter values are shown whole.
 const VALUE_CHARS: usize = 40;
-/// If more elements of a list differ, it is shown as one change.
+/// If more elements of a list differ, the whole list is shown as one change.
 const ELEMENTS_MAX: usize = 3;
 const DEPTH_MAX: usize = 6;
 /// Stands for a key that a map does not have.
 const ABSENT: &str = "(absent)";
 
-/// The changes between two values of the field `name`. They have no lines.
+/// The changes between two values of the field `name`. Their `source` is not set.
 pub(super) fn differences(
     name: &str,
     before: Option<&str>,
@@ -104,7 +104,7 @@ fn differing_keys<'a>(
     parts
 }
 
-/// Both values, with a count in the place of the items that they share.
+/// Formats both values, and replaces the items that they share by a count.
 fn without_common_items(old: &Compound<'_>, new: &Compound<'_>) -> [String; 2] {
     let (open, close) = old.bracket.symbols();
     let sides = if old.bracket == Bracket::Curly { of_sets(old, new) } else { of_lists(old, new) };

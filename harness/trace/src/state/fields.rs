@@ -8,7 +8,7 @@ use super::brief::brief;
 use super::difference::differences;
 use super::syntax::{Compound, Item};
 
-/// The name of the only field of a state that is no struct.
+/// The field name for a state that is not a struct, which is treated as a single field.
 const WHOLE: &str = "state";
 
 /// The name and the text of each field. Clones, and later versions, share the texts that are the same.
@@ -16,7 +16,8 @@ const WHOLE: &str = "state";
 pub struct Fields(Arc<[(Arc<str>, Arc<str>)]>);
 
 impl Fields {
-    /// The fields in the `Debug` text of a state, which had the fields `self` before.
+    /// Parses the `Debug` text of a new version of this state. Unchanged fields share their text
+    /// with `self`.
     pub fn updated(&self, text: &str) -> Self {
         let items = match Compound::parse(text) {
             Some(state) if state.is_struct() => state.items,
@@ -66,7 +67,7 @@ impl Fields {
         self.0.iter().enumerate().filter(differs).map(|(_, (name, _))| &**name)
     }
 
-    /// Whether [`Fields::updated`] has found no change between the two.
+    /// Whether one of the two came from the other through [`Fields::updated`] without any change.
     pub(super) fn is_same(&self, other: &Self) -> bool {
         Arc::ptr_eq(&self.0, &other.0)
     }

@@ -1,4 +1,7 @@
 //! Collects the critical sections of a run, with the state after each of their lines.
+//!
+//! A *shown* state is one that the submission has exposed with `show_state`. A *description* is its
+//! `Debug` text at one moment.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -13,30 +16,32 @@ use super::saved;
 use super::section::{Section, Version};
 use crate::trigger::Trigger;
 
-/// A description that fails takes time, and gives nothing. So the states of one line are given up after this
-/// many failures.
+/// The states that one line has shown are skipped after this many failed descriptions, because each
+/// failure costs time and gives nothing.
 const FAILURES_MAX: usize = 10;
-/// No server has this many different paths through its code. The limit only protects the memory.
+/// The most distinct paths that are kept. No server has this many, so the limit only protects the
+/// memory.
 const PATHS_MAX: usize = 10_000;
 
 /// The recorded states of a run.
 #[derive(Default)]
 pub struct StateHistory {
-    /// In the order in which they were shown.
+    /// The states, in the order in which they were shown.
     pub states: Vec<State>,
-    /// In the order of their first writes. Showing a state counts as a section.
+    /// The critical sections, in the order of their first writes. Showing a state counts as a
+    /// section.
     pub sections: Vec<Section>,
     /// The descriptions that have failed, by the line that has shown their state.
     pub failures: BTreeMap<Place, Vec<Undescribed>>,
-    /// The lines that a guest has run, in the order of time.
+    /// The lines that a guest, such as a Go solution, has run, in the order of time.
     pub paths: Vec<Path>,
     /// The time from which nothing is recorded, because the trace is full.
     pub ended: Option<Duration>,
-    /// Most paths repeat, so they share their lines.
+    /// The distinct lists of lines. Most paths repeat, so they share one list.
     known_lines: BTreeSet<Arc<[Place]>>,
-    /// The places in `states`, by the runtime's numbers.
+    /// Maps the runtime's number for a state to its index in `states`.
     shown: BTreeMap<usize, usize>,
-    /// The place in `states` of each machine's saved state.
+    /// The index in `states` of each machine's saved state.
     saved: BTreeMap<u32, usize>,
     /// The state that is being described, and the line that has last written to it.
     asked: Option<(usize, Write)>,
@@ -48,17 +53,17 @@ pub struct StateHistory {
 pub struct State {
     /// The number of its machine.
     pub machine: u32,
-    /// The line that has shown it. States with the same line have the same type.
-    /// `None` for a saved state.
+    /// The line that has shown the state. States with the same line have the same type. `None` for
+    /// a state that was read from saves.
     pub shown_at: Option<Place>,
-    /// The places of its sections in [`StateHistory::sections`].
+    /// The indexes of its sections in [`StateHistory::sections`].
     pub sections: Vec<usize>,
     /// Its last recorded value.
     latest: Fields,
     open: Option<OpenSection>,
 }
 
-/// The lines that a thread has run between two calls of the lab.
+/// The lines that a thread has run between two calls into the lab's crates.
 pub struct Path {
     /// The number of the thread.
     pub thread: u64,
@@ -71,7 +76,7 @@ pub struct Path {
 }
 
 struct OpenSection {
-    /// Its place in [`StateHistory::sections`].
+    /// Its index in [`StateHistory::sections`].
     place: usize,
     is_recorded: bool,
     last_write: Write,
@@ -106,7 +111,8 @@ impl StateHistory {
         self.states.push(State { machine, shown_at, sections: Vec::new(), latest, open: None });
     }
 
-    /// Moves the section of `state` on. Returns the write whose effect must be recorded now.
+    /// Begins, continues or ends the open section of `state`. Returns the write whose effect must
+    /// be recorded now.
     fn pass(
         &mut self,
         state: usize,
@@ -116,7 +122,7 @@ impl StateHistory {
     ) -> Option<Write> {
         let is_own = |open: &mut OpenSection| {
             let section = &self.sections[open.place];
-            // Code without locks releases nothing, but it waits before its next step.
+            // Code without locks never releases one, so a new trigger also begins a new section.
             section.thread == by.thread
                 && (access == Access::Releases || section.trigger == trigger)
         };
@@ -128,7 +134,7 @@ impl StateHistory {
             }
             Some(open) => open,
             None if access == Access::Releases => return None,
-            // Its first description is the state before it, which other code may have changed.
+            // A new section first records the state before it, which other code may have changed.
             None => self.begin_section(state, by, access, trigger),
         };
         self.sections[open.place].checkpoint_count += 1;
@@ -139,7 +145,7 @@ impl StateHistory {
         let this_write = Write { at: now(), place: Some(by.place), section: open.place };
         let (finished, next) = match access {
             Access::Writes => (open.last_write, Some(this_write)),
-            // If the state changes before the next write, nobody knows the line.
+            // If the state changes before the next write, the line of that change is unknown.
             Access::HasWritten => (this_write, Some(Write { place: None, ..this_write })),
             Access::Shows | Access::Releases => (open.last_write, None),
         };
@@ -210,7 +216,8 @@ impl StateHistory {
         }
     }
 
-    /// A server has saved these bytes. If the run shows no state, they take its place.
+    /// Records the bytes that a server has saved as its state, unless the submission shows a real
+    /// state.
     pub(crate) fn see_save(
         &mut self,
         by: Position,
@@ -242,7 +249,7 @@ impl StateHistory {
         self.see(Ok(text));
     }
 
-    /// Whether the code shows a state itself.
+    /// Whether the submission has shown any state.
     pub fn has_shown_state(&self) -> bool {
         !self.shown.is_empty()
     }
@@ -252,12 +259,13 @@ impl StateHistory {
         self.has_skipped
     }
 
-    /// Whether this state counts. A saved state counts only if no other is shown.
+    /// Whether reports use `state`. A state that was read from saves counts only if no state is
+    /// shown.
     pub fn counts(&self, state: &State) -> bool {
         state.shown_at.is_some() == self.has_shown_state()
     }
 
-    /// The sections whose states count, with their places.
+    /// The sections whose states count, with their indexes.
     pub fn counting(&self) -> impl DoubleEndedIterator<Item = (usize, &Section)> {
         let all = self.sections.iter().enumerate();
         all.filter(|(_, section)| self.counts(&self.states[section.state]))
@@ -270,7 +278,8 @@ impl StateHistory {
         let suspects = BTreeSet::from_iter(needed.iter().map(|it| machine(&self.sections[*it])));
         let mut selected = needed.clone();
         if !self.has_shown_state() {
-            // A save is compared with the one before it.
+            // The changes of a save are found by comparing it with the previous save, so record
+            // both.
             for place in needed {
                 let state = self.sections[*place].state;
                 selected.extend(self.sections[..*place].iter().rposition(|it| it.state == state));

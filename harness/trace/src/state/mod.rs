@@ -1,4 +1,4 @@
-//! The real state of the servers, as the text of their `Debug`. Nothing here knows a field's name.
+//! The real state of the servers, as their `Debug` text. This module knows no field by name.
 //!
 //! * `history` keeps the state after each line that may have changed it, as far as `budget` allows
 //! * `syntax` splits a value into its parts, `difference` compares two, and `brief` shortens one

@@ -1,11 +1,11 @@
-//! Describes the saved bytes of a server like a state, for code that shows none.
+//! Formats a server's saved bytes like a `Debug` text, for a submission that shows no state.
 
 use labgob::Value;
 
-/// The text of a struct with the saved values. `None` unless labgob has written them.
+/// The text of a struct with the saved values. `None` unless labgob has encoded them.
 pub(super) fn describe(raft_state: &[u8], snapshot_bytes: usize) -> Option<String> {
     let values = Value::parse_all(raft_state).ok()?;
-    // Most single bytes are valid numbers, so any text would be a row of them.
+    // Most single bytes decode as numbers, so any other format would look like a row of numbers.
     let has_structure = |value: &Value<'_>| value.elements().is_some() || value.fields().is_some();
     if !values.iter().any(has_structure) {
         return None;

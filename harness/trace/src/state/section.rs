@@ -9,9 +9,9 @@ use super::fields::Fields;
 use crate::lines::line_of;
 use crate::trigger::Trigger;
 
-/// The time in which one thread has had write access to a state.
+/// A critical section: a period in which one thread had write access to a state.
 pub struct Section {
-    /// The place of its state in [`StateHistory::states`](super::StateHistory::states).
+    /// The index of its state in [`StateHistory::states`](super::StateHistory::states).
     pub state: usize,
     /// The number of its thread.
     pub thread: u64,
@@ -21,9 +21,10 @@ pub struct Section {
     pub began: Duration,
     /// The line of its first write.
     pub place: Place,
-    /// The state before it, and after each line that has changed it. Empty if it was not recorded.
+    /// The state before the section, and after each line that changed it. Empty if the section was
+    /// not recorded.
     pub versions: Vec<Version>,
-    /// The number of descriptions that it needs.
+    /// The number of times that the state must be formatted to record this section.
     pub(super) checkpoint_count: usize,
 }
 
@@ -53,7 +54,8 @@ impl Section {
         1 < self.versions.len()
     }
 
-    /// Its effect. Each change has the last line that has contributed to it.
+    /// The net changes of the section. The `source` of each is the last line that contributed to
+    /// it.
     pub fn changes(&self) -> Vec<FieldChange> {
         let (Some(before), Some(after)) = (self.before(), self.after()) else { return Vec::new() };
         let mut changes = before.changes_to(after);

@@ -42,7 +42,8 @@ impl Bracket {
 }
 
 impl<'a> Compound<'a> {
-    /// `None` for a simple value, and for text with a form of its own.
+    /// Splits `text` into its items. Returns `None` for a simple value, and for text in a custom
+    /// format.
     pub fn parse(text: &'a str) -> Option<Self> {
         let name_end = text.find(|it: char| !is_in_name(it))?;
         let (name, rest) = text.split_at(name_end);
@@ -54,12 +55,12 @@ impl<'a> Compound<'a> {
         })
     }
 
-    /// The same, but looks through wrappers such as `Some(..)`.
+    /// Like `parse`, but looks through wrappers such as `Some(..)`.
     pub fn parse_unwrapped(text: &'a str) -> Option<Self> {
         Self::parse(unwrapped(text))
     }
 
-    /// Whether its items are fields. A map has other keys, or no name.
+    /// Whether this is a struct. A map has no name, or has keys that are not identifiers.
     pub fn is_struct(&self) -> bool {
         !self.name.is_empty() && self.has_keys() && self.keys().all(is_name)
     }
@@ -159,7 +160,8 @@ fn end_of_string(bytes: &[u8], quote: usize) -> Option<usize> {
     }
 }
 
-/// The closing quote of a character such as `'{'`. For an apostrophe, `quote` itself.
+/// The index of the closing quote of a character literal such as `'{'`. For a mere apostrophe,
+/// returns `quote` itself.
 fn end_of_char(text: &str, quote: usize) -> usize {
     match text.as_bytes()[quote + 1..] {
         [b'\\', _, b'\'', ..] => quote + 3,
