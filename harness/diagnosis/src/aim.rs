@@ -1,12 +1,12 @@
-//! The purpose of a test, as far as it is a reason for a guess.
+//! The purpose of a test, which can be a reason for a guess.
 
-/// The things that a test says about the rules which it may find broken.
+/// The rules that a test declares that it checks.
 pub struct Aim {
     /// The title of the test.
     pub title: &'static str,
     /// Its rules, the main one first.
     pub rules: &'static [&'static str],
-    /// Whether it provokes a violation of the first.
+    /// Whether this is a targeted test, which provokes a violation of its first rule.
     pub is_aimed: bool,
 }
 

@@ -1,6 +1,7 @@
 //! Chooses the earlier latent violation that gets the blame for a failure.
 //!
-//! Harmless behaviour shows in most runs, so coming first is not enough: `link` must agree.
+//! Harmless latent violations occur in most runs, so coming first is not enough: the module `link`
+//! must also connect the violation to the failure.
 
 use lab_cluster::Notes;
 use lab_rules::{Breach, Severity, Violation};
@@ -13,16 +14,20 @@ use crate::run::Run;
 
 /// An earlier violation, and its link to the failure.
 pub(crate) enum Earlier<'a> {
-    /// The test has provoked it, or it breaks a rule that can cause the failure.
+    /// The test has provoked the violation, or the violation breaks a rule that can cause the
+    /// failure.
     Origin(&'a Violation),
-    /// The failure proves a rule itself, but the same server made this step before, which can cause it.
+    /// The failure proves a rule itself, but an earlier violation by the same server can have
+    /// caused it.
     BeforeProof(&'a Violation),
-    /// It is either near the failure, or has a rule that can cause it. The trail follows the failure, and
-    /// its rule is only a guess: the checkers report the first violation of a kind, and there may be more.
+    /// The violation is either linked to the failure, or has a rule that can cause it. The trail
+    /// follows the failure, and the violation's rule is only a guess: the checkers report only the
+    /// first violation of each kind, and there may be more.
     Possible(&'a Violation),
 }
 
-/// `proven` and `guesses` are those of the failure alone.
+/// Chooses the earlier violation to blame, if any. `proven` and `guesses` come from a diagnosis of
+/// the failure alone.
 pub(crate) fn choose<'a>(
     run: &Run<'a>,
     proven: Option<RuleId>,
@@ -57,7 +62,7 @@ fn linked<'a>(run: &Run<'a>) -> impl Iterator<Item = &'a Violation> {
 fn latent(notes: &Notes) -> impl Iterator<Item = &Violation> {
     let has_cause = notes.violation.as_ref().is_none_or(|it| !it.breach.rules.is_empty());
     let has_effect = |breach: Breach| match breach {
-        // The service of the harness copes with it.
+        // The harness's own service tolerates a stale snapshot.
         Breach::STALE_SNAPSHOT => false,
         _ => {
             breach.severity == Severity::Hazard && (notes.has_lost_state || !breach.is_missing_save)
@@ -66,7 +71,8 @@ fn latent(notes: &Notes) -> impl Iterator<Item = &Violation> {
     notes.warnings.iter().filter(move |it| has_cause && has_effect(it.breach))
 }
 
-/// Whether the server that has failed made this earlier step, and its rule can cause the failure.
+/// Whether the server that failed also made the `earlier` violation, and its rule can cause the
+/// failure.
 fn leads_to_violation(earlier: &Violation, notes: &Notes) -> bool {
     let Some(last) = &notes.violation else { return false };
     let server = |it: &Violation| it.act_in_run()?.server();
@@ -76,12 +82,13 @@ fn leads_to_violation(earlier: &Violation, notes: &Notes) -> bool {
         && earlier.breach.rules.first().is_some_and(|it| last.breach.rules.contains(it))
 }
 
-/// The first one whose main rule the test targets.
+/// The first linked violation whose main rule the test targets.
 fn provoked<'a>(run: &Run<'a>) -> Option<&'a Violation> {
     linked(run).find(|it| it.breach.rules.first().is_some_and(|rule| run.test.targets(rule)))
 }
 
-/// The first one that is rare in this run, and shares a rule with the failure or the test.
+/// The first linked violation that is rare in this run, and shares a rule with the failure or the
+/// test.
 fn with_common_rule<'a>(run: &Run<'a>) -> Option<&'a Violation> {
     let suspects = run.notes.violation.as_ref().map_or(Vec::new(), Violation::rules);
     let is_common = |rule: &&str| suspects.contains(rule) || run.test.targets(rule);
@@ -90,7 +97,7 @@ fn with_common_rule<'a>(run: &Run<'a>) -> Option<&'a Violation> {
     })
 }
 
-/// The gravest missing save that can cause the failure, and the rule that explains both.
+/// The most severe missing save that can cause the failure, and the rule that explains both.
 pub(crate) fn missing_save(notes: &Notes) -> Option<(Breach, RuleId)> {
     let rules = notes.violation.as_ref()?.breach.rules;
     let with_common_rule = |breach: Breach| {

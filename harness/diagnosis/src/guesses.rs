@@ -7,8 +7,9 @@
 //!    has named the cause, or the trail has a strong clue.
 //! 4. The other guesses. The more of trail, symptom and test point to one, the earlier it comes.
 //!
-//! In a tie, the order of the violation's own list decides (`reasons`). A rule is no guess if it has no
-//! reason, if this run cannot break it, or if the trail shows that another rule is the broken one.
+//! In a tie, the order of the violation's own list of rules decides (`reasons`). A rule is not
+//! guessed if it has no reason, if this run cannot break it, or if the trail shows that another
+//! rule is the broken one.
 
 use lab_record::{Fact, Hint};
 use lab_rules::{Breach, Trail, Violation};
@@ -25,13 +26,13 @@ use crate::suspects::Suspects;
 #[cfg(test)]
 mod tests;
 
-/// A longer list is no advice.
+/// The most guesses in a report. A longer list would not help the reader.
 const GUESSES_MAX: usize = 3;
 
-/// The causes of a failure, and the way to them.
+/// The likely causes of a failure, and the trail that leads to them.
 #[derive(Default)]
 pub struct Diagnosis {
-    /// The earlier violation from which it has followed.
+    /// The earlier violation that caused the failure.
     pub origin: Option<Breach>,
     /// The first rule that the run proves to be broken.
     pub proven: Option<RuleId>,
@@ -39,15 +40,15 @@ pub struct Diagnosis {
     pub guesses: Vec<Guess>,
     /// All rules whose violation can have this symptom in this run, with or without a reason.
     pub suspects: Vec<RuleId>,
-    /// The events that led to it.
+    /// The events that led to the failure.
     pub trail: Vec<Fact>,
-    /// Their lines. The one that is closest to the bug comes first.
+    /// The source lines of those events. The one that is closest to the bug comes first.
     pub focus: Vec<String>,
     /// Advice for the proven rule, or else for the likeliest one.
     pub hint: Option<Hint>,
     /// The line of the first step that has violated an invariant, if that is linked to the failure.
     pub wrong_write: Option<String>,
-    /// Whether the code shows its state.
+    /// Whether the submission shows its state to the harness.
     pub has_state: bool,
     /// The parts of the servers' state that were not recorded, each with the reason.
     pub state_gaps: Vec<String>,
@@ -77,14 +78,15 @@ impl Diagnosis {
 }
 
 impl Run<'_> {
-    /// The diagnosis if the `earlier` violation has caused the failure. An `other` one only adds a guess.
+    /// Diagnoses the failure, and assumes that the `earlier` violation caused it. An `other`
+    /// violation only adds a guess.
     fn diagnose(&self, earlier: Option<&Violation>, other: Option<&Violation>) -> Diagnosis {
         let mut suspects = Suspects::of(self, earlier);
         if let Some(other) = other {
             suspects.add_other(other, self);
         }
 
-        // The trail of a panic or a deadlock belongs to its own thread.
+        // The trail of a panic or a deadlock follows its own thread, not an earlier violation.
         let followed = self.violation().map(|own| earlier.unwrap_or(own));
         let mut evidence = self.follow(followed);
         let breach = followed.map(|it| it.breach);
@@ -145,14 +147,15 @@ impl Run<'_> {
         Explanation::of(self, trace, violation).unwrap_or_default()
     }
 
-    /// Whether the purpose of the test is a reason. A test that gets no leader has provoked nothing yet.
+    /// Whether the purpose of the test counts as a reason. A test that never got a leader has
+    /// provoked nothing yet.
     fn has_provoked(&self) -> bool {
         let Some(violation) = self.violation() else { return false };
         !(violation.breach.is_vague && violation.breach.trail == Trail::Election)
     }
 }
 
-/// The first guess, unless only the purpose of the test points to it. That is too little for a hint.
+/// The first guess, unless only the purpose of the test points to it. That is too weak for a hint.
 fn supported_guess(guesses: &[Guess], breach: Option<Breach>) -> Option<RuleId> {
     let first = guesses.first()?;
     let main_rule = breach.and_then(|it| RuleId::first_of(it.rules));

@@ -1,11 +1,12 @@
-//! Chooses the hint of a failure. A rule can be broken in opposite ways, so its own hint comes last.
+//! Chooses the hint of a failure. A rule can be broken in opposite ways, so a hint from the trail
+//! or the violation takes priority over the rule's general hint.
 
 use lab_record::Hint;
 use lab_rules::{Breach, rule};
 
 use crate::rule_id::RuleId;
 
-/// A hint that a trail has, with its [name](Hint::id).
+/// A hint from a trail, a violation or a rule, with its [name](Hint::id).
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Advice {
     pub(crate) id: Option<&'static str>,
@@ -35,7 +36,8 @@ pub(crate) fn hint(
 ) -> Option<Hint> {
     let mut of_breach = None;
     if let Some(breach) = breach {
-        // The advice for a vague symptom is about finding the rule, and any other is about its main rule.
+        // The hint of a vague symptom helps to find the rule. The hint of any other symptom is
+        // about its main rule.
         let fits = if breach.is_vague {
             proven.is_none()
         } else {

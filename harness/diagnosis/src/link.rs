@@ -1,7 +1,8 @@
 //! Decides whether a run links an earlier violation to its failure. A common rule is not enough: both
 //! must be about the same term or the same entries.
 //!
-//! It reads no trace, because the first run and its replay must prove the same rule.
+//! This module reads no trace, because the first run has none, and must prove the same rule as its
+//! replay.
 
 use std::time::Duration;
 
@@ -14,16 +15,16 @@ use crate::run::Run;
 
 /// A violation explains a missed limit only if it has happened during the wait, or this much before it.
 const BEFORE_WAIT: Duration = Duration::from_secs(2);
-/// The limit of a whole test is no wait for one thing.
+/// The longest wait that counts. A longer limit applies to a whole test, and not to one wait.
 const WAIT_MAX: Duration = Duration::from_secs(20);
 
-/// The place of a failure in the history of its group.
+/// Where a failure showed: the server, the term and the log index.
 pub(crate) struct Harm {
-    /// The server that shows it, as its place among all servers.
+    /// The server that shows the failure, as an index among all servers.
     pub(crate) lane: Option<usize>,
     /// The term of that server, or else the highest one.
     pub(crate) term: u64,
-    /// The entry that it is about.
+    /// The log index that the failure is about.
     pub(crate) index: Option<u64>,
 }
 

@@ -5,8 +5,9 @@ use labrt_host::{Failure, Operation};
 
 use crate::rule_id::RuleId;
 
-/// Checks L4 and L6: whether a thread of a server holds a lock that another thread needs, and has ended,
-/// or waits for something other than a lock. Then the other thread is late, whatever else is wrong.
+/// Checks L4 and L6: whether a thread of a server holds a lock that another thread needs, and has
+/// ended, or waits for something other than a lock. That delays the other thread, whatever else is
+/// wrong.
 pub(crate) fn rule_of_held_lock(failure: &Failure) -> Option<RuleId> {
     use Operation::{Ended, Join, Receive, Rpc, Send, Sleep, Spin};
     let waits = failure.threads.iter().filter_map(|thread| thread.waits.as_ref());
@@ -36,13 +37,13 @@ pub(crate) fn rules_of_deadlock(failure: &Failure) -> &'static [RuleId] {
         (_, 0) => &[],
         (true, 1) => &[RuleId::L6],
         (true, _) => &[RuleId::L7],
-        // A channel without room is like a second lock: its receiver must not need the first one.
+        // A full channel is like a second lock: its receiver must not need the first one.
         (false, _) => &[RuleId::L4, RuleId::L7],
     }
 }
 
-/// The threads that wait for each other in a cycle, and their waits. Other threads may hold locks,
-/// too.
+/// The threads that wait for each other in a cycle, and their waits. Threads outside the cycle are
+/// left out, even if they hold locks.
 pub(crate) fn cycle(failure: &Failure) -> Vec<(&ThreadReport, &WaitReport)> {
     let waiting = failure.threads.iter().filter_map(|it| Some((it, it.waits.as_ref()?)));
     let mut cycle: Vec<_> = waiting.collect();

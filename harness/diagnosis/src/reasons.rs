@@ -1,7 +1,8 @@
-//! Ranks the rules by the reasons that a run gives for them. A rule without a reason is no guess.
+//! Ranks the rules by the reasons that a run gives for them. A rule without a reason is not
+//! guessed.
 //!
-//! A rule with a strong reason comes first. Then it counts how many sources agree: the trail, the
-//! symptom, and the test.
+//! A rule with a strong reason comes first. After that, rules rank by how many sources agree: the
+//! trail, the symptom, and the test.
 
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
@@ -16,9 +17,9 @@ use crate::rule_id::RuleId;
 #[derive(Clone, Debug)]
 pub struct Guess {
     pub rule: RuleId,
-    /// It continues the word "because".
+    /// The reason for the guess. A report prints it after "because".
     pub reason: String,
-    /// Whether the run points to it, and not only the purpose of the test.
+    /// Whether evidence from the run points to the rule, and not only the purpose of the test.
     pub(crate) has_evidence: bool,
     strength: Strength,
     source_count: u32,
@@ -55,7 +56,8 @@ impl Reasons {
         self.add(Source::Symptom, rule, Strength::Sign, reason.to_owned());
     }
 
-    /// `rule` explains both the failure and the earlier violation from which it has followed.
+    /// Adds a strong reason for `rule`, which explains both the failure and the earlier violation
+    /// that caused it.
     pub(crate) fn add_origin(&mut self, rule: RuleId) {
         self.add(
             Source::Symptom,
@@ -65,7 +67,8 @@ impl Reasons {
         );
     }
 
-    /// `place` says where the text shows the violation.
+    /// Adds the reasons that `violation` gives. `place` names the part of the report that shows it,
+    /// such as "the facts above".
     pub(crate) fn add_violation(
         &mut self,
         violation: &Violation,
@@ -92,7 +95,8 @@ impl Reasons {
         self.0.push((Source::Trail, clue));
     }
 
-    /// `provoked` is the rule that the scenario has named.
+    /// Adds the rules that the test targets as reasons. `provoked` is the rule that the scenario
+    /// has named.
     pub(crate) fn add_test(&mut self, test: &Aim, provoked: Option<&'static str>) {
         let aim = if test.is_aimed { test.rules.first().copied() } else { None };
         for rule in provoked.into_iter().chain(aim).filter_map(RuleId::parse) {

@@ -44,7 +44,8 @@ rule_ids! {
 }
 
 impl RuleId {
-    /// Tests and violations name rules as text. An instructor's test may name one that the guide lacks.
+    /// Parses a rule ID from a test or a violation. Returns `None` for an unknown one, since an
+    /// instructor's test may name a rule that the guide lacks.
     pub(crate) fn parse(id: &str) -> Option<Self> {
         Self::ALL.iter().copied().find(|it| it.as_str() == id)
     }
@@ -68,9 +69,9 @@ impl RuleId {
     }
 }
 
-/// An assertion of a submission may begin with the ID of the rule that it checks.
+/// The rule whose ID begins the message of a submission's assertion, if there is one.
 pub(crate) fn rule_of_assertion(message: &str) -> Option<RuleId> {
-    // `assert_eq` puts its own words before those of the assertion.
+    // `assert_eq!` puts its own text before the message.
     let own = message.strip_prefix("assertion `").and_then(|it| it.split_once("` failed: "));
     let (id, _) = own.map_or(message, |(_, own)| own).split_once(": ")?;
     RuleId::parse(id)

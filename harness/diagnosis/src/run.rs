@@ -7,17 +7,18 @@ use labrt_host::{Failure, FailureKind, Finding};
 
 use crate::aim::Aim;
 
-/// All that a failed run has left behind.
+/// Everything that is known about a failed run.
 pub struct Run<'a> {
-    /// How the runtime has seen it end.
+    /// The runtime's report of how the run ended.
     pub failure: &'a Failure,
-    /// The things that the runtime has noticed before.
+    /// The runtime's earlier findings, such as a wait under a lock.
     pub findings: &'a [Finding],
-    /// The things that the checkers have noticed.
+    /// The observations of the checkers.
     pub notes: &'a Notes,
-    /// Its test.
+    /// The test that was run.
     pub test: Aim,
-    /// Without it, there is no trail, and there are fewer reasons for guesses.
+    /// The trace of a replay. Without it, there is no trail, and there are fewer reasons for
+    /// guesses.
     pub trace: Option<&'a Trace>,
 }
 

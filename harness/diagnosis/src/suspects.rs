@@ -13,9 +13,9 @@ use crate::run::Run;
 
 /// Only a leader can break these rules.
 const OF_LEADERS: [RuleId; 12] = [E7, E12, C1, C2, C5, C6, R1, R2, R3, B3, B4, N6];
-/// These rules count all servers.
+/// These rules count a majority of all servers.
 const OF_FIXED_VOTERS: [RuleId; 2] = [E7, C2];
-/// These take their place if the voters can change.
+/// These rules replace `OF_FIXED_VOTERS` if the voters can change.
 const OF_CHANGING_VOTERS: [RuleId; 6] = [J3, J1, J2, J4, J5, J7];
 
 #[derive(Default)]
@@ -28,7 +28,8 @@ pub(crate) struct Suspects {
 }
 
 impl Suspects {
-    /// Those of the failure. Those of an `earlier` violation come before them, and only it can prove a rule.
+    /// Collects the suspects of the failure. If there is an `earlier` violation, its suspects come
+    /// first, and only that violation can prove a rule.
     pub(crate) fn of(run: &Run<'_>, earlier: Option<&Violation>) -> Self {
         let mut suspects = match run.violation() {
             Some(violation) => Self::of_violation(violation, run),
@@ -61,7 +62,7 @@ impl Suspects {
         Self { proven, rules, ..Self::default() }
     }
 
-    /// A failure that the runtime has found.
+    /// The suspects of a failure that the runtime has found.
     fn of_runtime(failure: &Failure) -> Self {
         let (proven, guess) = match failure.kind {
             FailureKind::Panic => (rule_of_assertion(&failure.message), None),
@@ -182,7 +183,7 @@ fn is_possible(rule: RuleId, notes: &Notes) -> bool {
                 && (notes.has_snapshots || all.any(|it| it.breach == Breach::APPLIED_AFTER_RESTART))
         }
         K8 | M9 => notes.has_snapshots,
-        // A Raft alone can be too slow to send a new command.
+        // K10 needs no clients: Raft by itself can be too slow to send a new command.
         K10 => true,
         _ if rule.letter() == "N" => notes.has_snapshots,
         _ if rule.letter() == "K" => notes.has_clients,

@@ -13,7 +13,8 @@ use super::failed_run::{FailedRun, Strength};
 use super::last_write::{self, LastWrite, trigger_of};
 use crate::rule_id::RuleId::{self, *};
 
-/// Two critical sections matter for a violation if they are at most this much older. Stalls last long.
+/// How long before a violation an event can still be its cause. Threads can be stalled for a long
+/// time.
 pub(super) const RECENTLY: Duration = Duration::from_secs(1);
 
 impl<'a> FailedRun<'a> {
@@ -46,7 +47,7 @@ impl<'a> FailedRun<'a> {
         let is_write_suspect = last.is_lost() || !is_wrong_decision(violation.breach);
         let suspect = if is_write_suspect { last.write } else { None };
         self.tell_write_and_restart(last);
-        // Any request can wake the applier, so it explains less than the write.
+        // Any request can wake the applier, so its trigger explains less than the snapshot's write.
         let is_applier = action.is_some_and(|it| matches!(it.kind, ActionKind::Delivers(_)));
         let is_snapshot_suspect = suspect.is_some_and(|it| it.is_of_snapshot());
         let trigger = if is_applier && is_snapshot_suspect { None } else { trigger };
@@ -104,8 +105,8 @@ impl<'a> FailedRun<'a> {
         }
     }
 
-    /// Tells an action with its trigger. The handler of a message decides, and other threads only carry that
-    /// out. So its line comes first.
+    /// Adds an action and its trigger to the trail. The focus goes to the line that handled the
+    /// trigger, because that code made the decision, and other threads only carry it out.
     pub(super) fn tell_step(
         &mut self,
         server: Party,
@@ -135,7 +136,8 @@ impl<'a> FailedRun<'a> {
         });
     }
 
-    /// Either of two servers that apply different commands can be the wrong one.
+    /// Adds the step in which the same index was first applied. If two servers apply different
+    /// commands, either one can be wrong.
     fn tell_first_delivery(&mut self, second: Option<&ServerAction>) {
         let Some(second) = second else { return };
         let is_same =
@@ -145,7 +147,8 @@ impl<'a> FailedRun<'a> {
         }
     }
 
-    /// A server claims to lead with `state`, or with a `start` that accepts a command.
+    /// Adds the test's last call to `server` up to `until`. A server claims to lead through
+    /// `state`, or through a `start` that accepts a command.
     fn tell_call_of_test(&mut self, server: Party, until: Duration) {
         let is_it = |(number, thread): &(&u64, &Thread)| {
             thread.trigger == Trigger::Test(**number)
@@ -157,7 +160,7 @@ impl<'a> FailedRun<'a> {
         }
     }
 
-    /// For a violation that names no server: the last server that acted has shown it.
+    /// Explains a violation that names no server, by attributing it to the last server that acted.
     pub(super) fn explain_last_act(&mut self, group: GroupIndex, violation: &Violation) {
         let is_it =
             |action: &&ServerAction| action.at <= self.at && action.by.group() == Some(group);
@@ -169,7 +172,7 @@ impl<'a> FailedRun<'a> {
         }
     }
 
-    /// A server has got a reply of a later term, and has stayed in its own.
+    /// Explains a server that got a reply with a later term, and stayed in its own term.
     pub(super) fn explain_ignored_reply(&mut self) {
         let tells_later_term = |(_, call): &(usize, &Call)| {
             call.from.group().is_some()
@@ -271,7 +274,7 @@ impl<'a> FailedRun<'a> {
     }
 
     fn last_message(&self, server: Party, until: Duration) -> Option<Trigger> {
-        /// Few threads poll less often.
+        /// How far back to look. Few threads sleep longer than this between two polls.
         const PAUSE_MAX: Duration = Duration::from_millis(250);
         let since =
             self.last_restart(server).unwrap_or_default().max(until.saturating_sub(PAUSE_MAX));
@@ -279,7 +282,7 @@ impl<'a> FailedRun<'a> {
         Some(messages.max_by_key(|(at, ..)| *at)?.1)
     }
 
-    /// The message that told `server` of this term, unless it began that term itself.
+    /// The message from which `server` learned of `term`. `None` if it began that term itself.
     fn first_message_of_term(&self, server: Party, term: u64) -> Option<Trigger> {
         let has_term = |(at, trigger, call): &(Duration, Trigger, &Call)| {
             let told = match trigger {
@@ -321,7 +324,7 @@ impl<'a> FailedRun<'a> {
         last
     }
 
-    /// Chooses the advice about saving by what the server had saved before its crash.
+    /// Chooses a hint about persistence, depending on what the server had saved before its crash.
     fn note_restart(&mut self, last: LastWrite<'_>) {
         let (Some(write), Some(_)) = (last.write, last.restart) else { return };
         self.evidence.has_lost_write = last.is_lost();
@@ -346,7 +349,8 @@ impl<'a> FailedRun<'a> {
     }
 }
 
-/// Whether the step that shows the violation has most likely decided wrongly on a correct state.
+/// Whether the violating step most likely made a wrong decision on a correct state, so that no
+/// earlier write is to blame.
 fn is_wrong_decision(breach: Breach) -> bool {
     match RuleId::first_of(breach.rules) {
         Some(A1 | A3 | A4 | E5 | E6) => true,

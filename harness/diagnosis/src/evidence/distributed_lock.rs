@@ -1,5 +1,5 @@
-//! The trail of a lock of lab 1: its gets and puts, with their answers. The messages of the fake store have
-//! neither.
+//! The trail of the distributed lock of lab 1: its gets and puts, with their answers. It uses the
+//! operations, because the messages of the fake store show neither.
 
 use lab_cluster::ClientRequest;
 use lab_history::versions::{Answer, Request};
@@ -10,9 +10,11 @@ use labapi::PutOutcome;
 
 use super::failed_run::FailedRun;
 
-/// Enough for the put of the holder, one that frees its lock, and that of the next holder.
+/// The number of writes to show: the holder's put, the put that frees the lock, and the next
+/// holder's put.
 const WRITES_MAX: usize = 3;
-/// One round of a lock's loop has a get and a put.
+/// The number of the client's own operations to show. One round of a lock's loop has a get and a
+/// put.
 const OWN_MAX: usize = 2;
 
 impl FailedRun<'_> {
@@ -24,7 +26,8 @@ impl FailedRun<'_> {
         }
     }
 
-    /// Returns `false` unless `client` has a lock, which has used the store.
+    /// Adds the last gets and puts of `client`'s lock to the trail. Returns `false` unless the
+    /// client has a lock that has used the store.
     pub(super) fn tell_store_operations(&mut self, client: usize) -> bool {
         let operations = &self.trace.operations;
         let is_of_lock = |it: &Operation| it.client == client && key_of(it).is_none();

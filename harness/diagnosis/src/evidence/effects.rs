@@ -1,4 +1,5 @@
-//! Gives a step of the trail the fields that it has changed.
+//! Attaches to each step of the trail the fields that it changed, from the recorded critical
+//! sections.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
@@ -12,11 +13,12 @@ use super::failed_run::{FailedRun, Line};
 use super::paper_state::is_of_paper;
 use super::shown_changes::{field_of, with_changes};
 
-/// A thread that runs in a loop keeps its trigger for many sections. The first ones are its reaction.
+/// The most sections for one step. A thread in a loop keeps its trigger for many sections, but only
+/// the first ones are its reaction to it.
 const SECTIONS_MAX: usize = 4;
 
 impl<'a> FailedRun<'a> {
-    /// The critical sections up to the violation, with their places.
+    /// The critical sections up to the violation, with their indexes.
     pub(super) fn sections(
         &self,
     ) -> impl DoubleEndedIterator<Item = (usize, &'a Section)> + use<'a> {
@@ -25,8 +27,8 @@ impl<'a> FailedRun<'a> {
         all.filter(move |(_, section)| section.began <= at)
     }
 
-    /// Adds to `line` the sections in which `thread` has reacted to a trigger. If it has only passed the
-    /// work on, those of the thread that has done it.
+    /// Adds to `line` the sections in which `thread` reacted to a trigger. If it only handed the
+    /// work to another thread, adds that thread's sections.
     pub(super) fn with_sections(
         &self,
         mut line: Line,
@@ -46,7 +48,7 @@ impl<'a> FailedRun<'a> {
         line
     }
 
-    /// The same for the first thread that has written to a state after the trigger.
+    /// Like `with_sections`, but for the first thread that wrote to a state after the trigger.
     pub(super) fn with_first_sections(
         &self,
         mut line: Line,
@@ -77,7 +79,7 @@ impl<'a> FailedRun<'a> {
         own.flat_map(|path| path.lines.iter().copied()).collect()
     }
 
-    /// Adds to `line` the section at this place, and the lines of its step.
+    /// Adds to `line` the section with the index `place`, and the lines that ran in its step.
     pub(super) fn line_in(&self, place: Option<usize>, line: Line) -> Line {
         let (Some(place), Some(states)) = (place, &self.trace.states) else { return line };
         let section = &states.sections[place];
@@ -93,19 +95,20 @@ impl<'a> FailedRun<'a> {
     pub(super) fn section_of(&self, action: &ServerAction) -> Option<usize> {
         let context = action.context?;
         let line = line_of(context.place);
-        // A service sees a delivery only when the applier may already be in its next section.
+        // When a service receives an entry, the applier may already be in its next section.
         let is_delivery =
             matches!(action.kind, ActionKind::Delivers(_) | ActionKind::DeliversSnapshot(_));
         let count = if is_delivery { context.section_count } else { usize::MAX };
         let mut own = self.sections_of_thread(context.thread, action.at, line.as_deref());
         let place = own.rfind(|place| *place < count)?;
         let section = &self.trace.states.as_ref()?.sections[place];
-        // Only a save writes a saved state.
+        // If the state was read from saves, only a save has a section.
         let fits = self.has_shown_state() || matches!(action.kind, ActionKind::Saves(_));
         (fits && section.trigger == Some(context.trigger)).then_some(place)
     }
 
-    /// The places of the sections that `thread` had begun by this time, in the crate of `line`.
+    /// The indexes of the sections that `thread` had begun by the time `at`, in the crate of
+    /// `line`.
     pub(super) fn sections_of_thread(
         &self,
         thread: u64,
@@ -133,13 +136,14 @@ impl<'a> FailedRun<'a> {
         self.trace.states.as_ref().is_some_and(|states| states.has_shown_state())
     }
 
-    /// A service calls its Raft, whose changes are no part of the service's step.
+    /// Whether `section` is in the crate of `line`. A service calls its Raft, but Raft's changes
+    /// are not part of the service's step.
     fn is_in_crate_of(&self, section: &Section, line: Option<&str>) -> bool {
         line.is_none_or(|line| are_of_one_crate(line, section.place.file()))
     }
 
-    /// Gives `fact` the changes of those `sections` that the trail does not have yet. The field with the
-    /// `wrong` path comes first.
+    /// Adds to `fact` the changes of those `sections` that the trail does not show yet. The field
+    /// at the path `wrong` comes first.
     pub(super) fn with_effects(
         &mut self,
         mut fact: Fact,
@@ -154,7 +158,7 @@ impl<'a> FailedRun<'a> {
             }
         }
         if !states.has_shown_state() {
-            // The line of a save has not changed the field.
+            // The only known line is that of the save, which did not change the field.
             changes.iter_mut().for_each(|change| change.source = None);
         }
         if !changes.is_empty() {
@@ -173,7 +177,8 @@ impl<'a> FailedRun<'a> {
         with_changes(fact, changes)
     }
 
-    /// `None` if its thread has only been woken by the one that got the trigger.
+    /// The function in which the step of `section` began. `None` if its thread was only woken by
+    /// the thread that received the trigger.
     fn beginning_of(&self, section: &Section) -> Option<Beginning> {
         let trigger = section.trigger?;
         if self.receiver_of(trigger).is_some_and(|thread| thread != section.thread) {
@@ -188,7 +193,7 @@ impl<'a> FailedRun<'a> {
         }
     }
 
-    /// The thread that has got a trigger itself. For a timer, that is not known.
+    /// The thread that received `trigger` directly. It is not known for a timer.
     pub(super) fn receiver_of(&self, trigger: Trigger) -> Option<u64> {
         match trigger {
             Trigger::Request(call) => self.trace.calls[call].handler,
@@ -198,14 +203,15 @@ impl<'a> FailedRun<'a> {
         }
     }
 
-    /// The time at which that thread began to write to a state.
+    /// The time at which the thread that received `trigger` began to write to a state.
     pub(super) fn first_write_after(&self, trigger: Trigger) -> Option<Duration> {
         let thread = self.receiver_of(trigger)?;
         let mut sections = self.sections().map(|(_, section)| section);
         Some(sections.find(|it| it.thread == thread && it.trigger == Some(trigger))?.began)
     }
 
-    /// The fields of the paper come first. Any other field tells more if it seldom changes.
+    /// Sorts changes by relevance: the paper's fields first, and then those that change least
+    /// often.
     pub(super) fn sort_changes(&self, changes: &mut [FieldChange]) {
         if changes.len() < 2 {
             return;

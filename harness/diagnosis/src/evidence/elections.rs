@@ -46,7 +46,7 @@ impl<'a> FailedRun<'a> {
         }
     }
 
-    /// Elections go on, and nobody wins.
+    /// Explains why repeated elections have no winner. `last` is the last vote request.
     fn follow_votes(&mut self, group: GroupIndex, last: &Call) {
         // The very last requests may still be on their way.
         let is_answered = |call: &&Call| call.reply.is_some() && self.is_connected(call.from);
@@ -94,7 +94,8 @@ impl<'a> FailedRun<'a> {
         }
     }
 
-    /// A server without peers sends nothing, so only its saves show its elections.
+    /// Explains a stuck cluster of one server. It sends no messages, so only its saves show its
+    /// elections.
     fn explain_lone_server(&mut self, server: Party) {
         let name = self.name(server);
         let is_save = |action: &&ServerAction| matches!(action.kind, ActionKind::Saves(_));
@@ -116,7 +117,7 @@ impl<'a> FailedRun<'a> {
         self.advise(rule, "a single server is a majority: count its own vote and its own entries at once, not only when a reply arrives");
     }
 
-    /// `server` has no leader, and asks for no votes.
+    /// Explains why `server` asks for no votes although it has no leader.
     fn explain_silence(&mut self, server: Party) {
         if server.group().is_some_and(|group| self.servers(group).len() == 1) {
             return self.explain_lone_server(server);
@@ -155,7 +156,7 @@ impl<'a> FailedRun<'a> {
         self.tell_waits(server);
     }
 
-    /// A server has started an election although it had a leader.
+    /// Explains why a server started an election although it had a leader.
     pub(super) fn explain_candidacy(&mut self, group: GroupIndex) {
         let is_heard = |call: &&Call| self.is_connected(call.from) || self.notes.is_scripted;
         let Some(last) = self.candidacies(group).rfind(is_heard) else { return };
@@ -206,7 +207,7 @@ impl<'a> FailedRun<'a> {
         }
     }
 
-    /// The leader that sent `heard` has not reached that follower again until `until`.
+    /// Explains why the leader that sent `heard` sent nothing more to that follower before `until`.
     fn explain_pause(&mut self, heard: &Call, until: Duration) {
         let leader = self.name(heard.from);
         let follower = self.name(heard.to);

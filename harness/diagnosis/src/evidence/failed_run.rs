@@ -1,4 +1,7 @@
-//! A failed run as the other files see it, and the choice among them.
+//! `FailedRun` holds a failed run and the trail that is being built. This file chooses the kind of
+//! trail to follow, and has the helpers that all kinds share.
+//!
+//! Methods named `tell_*` add sentences to the trail.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
@@ -19,25 +22,27 @@ use crate::link::Harm;
 use crate::rule_id::RuleId;
 use crate::run::Run;
 
-/// The result of the search.
+/// The trail of a failure, and the clues that were found on it.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Explanation {
     /// The events that led to the failure, in their order.
     pub(crate) trail: Vec<Fact>,
-    /// Their lines. The one that is closest to the bug comes first.
+    /// The source lines of those events. The one that is closest to the bug comes first.
     pub(crate) focus: Vec<String>,
     /// The line of the first step that has violated an invariant.
     pub(crate) wrong_write: Option<String>,
-    /// The rules that such a step can break. A guess at another one would lead away from it.
+    /// The rules that this step can have broken. A guess at any other rule would distract from it.
     pub(crate) fitting_rules: Option<Vec<RuleId>>,
-    /// The likeliest one of them, if the kind of that step shows one.
+    /// The likeliest of those rules, if the kind of step suggests one.
     pub(crate) rule_of_write: Option<RuleId>,
     pub(crate) state_gaps: Vec<String>,
     pub(crate) state_to_record: Option<Selection>,
     pub(crate) clues: Vec<Clue>,
-    /// The rules that the steps of the trail have obeyed. Their hints would ask for what the code does.
+    /// The rules that the trail shows to be obeyed. Their hints would ask for what the code already
+    /// does.
     pub(crate) obeyed: Vec<RuleId>,
-    /// Whether the trail ends at a thread that runs, and does the wrong thing. Idle ones explain nothing then.
+    /// Whether the trail ends at a running thread that does the wrong thing. Idle threads then
+    /// explain nothing.
     pub(super) has_wrong_step: bool,
     /// Whether the wrong state comes from a write that a crash has undone.
     pub(crate) has_lost_write: bool,
@@ -64,12 +69,12 @@ pub(crate) enum Strength {
     Strong,
 }
 
-/// The line of the submission for a sentence, if one is known.
+/// The source line for a sentence of the trail, if one is known, and the effects of its step.
 #[derive(Default)]
 pub(super) struct Line {
     pub(super) source: Option<String>,
     pub(super) link: Link,
-    /// The places of the critical sections whose effects belong to the sentence.
+    /// The indexes of the critical sections whose effects belong to the sentence.
     pub(super) sections: Vec<usize>,
     /// The lines that have run in its step, if the runtime knows them.
     pub(super) ran: BTreeSet<Place>,
@@ -98,7 +103,7 @@ pub(super) struct FailedRun<'a> {
     pub(super) at: Duration,
 
     pub(super) timeline: Timeline,
-    /// The places of the critical sections whose effects the trail shows.
+    /// The indexes of the critical sections whose effects the trail already shows.
     pub(super) told_sections: BTreeSet<usize>,
     pub(super) evidence: Explanation,
 }
@@ -109,7 +114,8 @@ impl Explanation {
     pub(crate) fn of(run: &Run<'_>, trace: &Trace, violation: Option<&Violation>) -> Option<Self> {
         let Run { notes, failure, findings, .. } = *run;
         let at = violation.and_then(Violation::found_at).unwrap_or(failure.at);
-        // An early bug often causes the flood of messages that fills the trace.
+        // A trace that filled up later is still used: an early bug often causes the flood of
+        // messages that fills it.
         if !trace.is_whole_until(at) {
             return None;
         }
@@ -151,7 +157,8 @@ impl<'a> FailedRun<'a> {
             return;
         }
         match breach.trail {
-            // The usual trails of a standstill count a majority of all servers.
+            // The usual trails for a lack of progress count a majority of all servers, which is
+            // wrong if the voters can change.
             Trail::Election | Trail::Entry | Trail::Majority if !self.has_fixed_voters(group) => {
                 self.explain_stuck_voters(group)
             }
@@ -198,25 +205,25 @@ impl<'a> FailedRun<'a> {
         }
     }
 
-    /// Adds a line about an event of `party` to the trail.
+    /// Adds a sentence about an event of `party` to the trail.
     pub(super) fn tell(&mut self, party: Party, at: Duration, text: String, line: impl Into<Line>) {
         let fact = Fact { at_us: Some(micros(at)), ..self.fact(party, text, line.into()) };
         self.timeline.add(Some(at), fact);
     }
 
-    /// Adds a line that continues the last one, and names no single event.
+    /// Adds a sentence that has no time of its own, right after the one that was added last.
     pub(super) fn tell_timeless(&mut self, party: Party, text: String, line: impl Into<Line>) {
         let fact = self.fact(party, text, line.into());
         self.timeline.add(None, fact);
     }
 
-    /// Adds a line about the state in which the run has ended.
+    /// Adds a sentence about the final state of the run, at the end of the trail.
     pub(super) fn tell_final(&mut self, party: Party, text: String, line: impl Into<Line>) {
         let fact = self.fact(party, text, line.into());
         self.timeline.add(Some(Duration::MAX), fact);
     }
 
-    /// Adds a line about that state at the beginning of the trail.
+    /// Adds a sentence about the final state of the run, at the beginning of the trail.
     pub(super) fn tell_first(&mut self, party: Party, text: String, line: impl Into<Line>) {
         let fact = self.fact(party, text, line.into());
         self.timeline.add(Some(Duration::ZERO), fact);
@@ -249,7 +256,7 @@ impl<'a> FailedRun<'a> {
     }
 
     pub(super) fn blame_line(&mut self, id: &'static str, text: &'static str) {
-        // A thread may end on purpose, so a strong clue keeps its guess.
+        // A thread may end on purpose, so a strong clue takes priority over this hint.
         if self.evidence.clues.iter().all(|clue| clue.strength < Strength::Strong) {
             self.evidence.blame = Some(Advice { id: Some(id), text });
         }
@@ -269,18 +276,18 @@ impl<'a> FailedRun<'a> {
         !self.notes.voters.contains_key(&group)
     }
 
-    /// Only for a group with fixed voters.
+    /// The quorum of `group`, which must have fixed voters.
     pub(super) fn quorum(&self, group: GroupIndex) -> Quorum {
         Quorum::of(self.notes.groups[group.0].len())
     }
 
-    /// Whether it was up and connected when the run failed.
+    /// Whether `server` was up and connected when the run failed.
     pub(super) fn is_connected(&self, server: Party) -> bool {
         let status = self.lane(server).and_then(|lane| self.notes.servers.get(lane));
         status.is_some_and(|status| status.standing == Standing::Connected)
     }
 
-    /// Whether it was up, and the test had not called its `kill`, when the run failed.
+    /// Whether `server` was up, and the test had not called its `kill`, when the run failed.
     pub(super) fn is_serving(&self, server: Party) -> bool {
         let status = self.lane(server).and_then(|lane| self.notes.servers.get(lane));
         status.is_some_and(|status| status.standing != Standing::Crashed && !status.is_killed)
@@ -315,8 +322,8 @@ impl<'a> FailedRun<'a> {
         self.actions(server).take_while(|action| action.at < at).filter_map(term).max().unwrap_or(0)
     }
 
-    /// The connected server that has led the latest term, and that term. `None` if it has been in a
-    /// later one since, or has restarted.
+    /// The connected server that led the latest term, and that term. `None` if that server has
+    /// since reached a later term, or has restarted.
     pub(super) fn leader(&self, group: GroupIndex) -> Option<(Party, u64)> {
         let is_of_leader = |call: &&Call| {
             call.from.group() == Some(group)

@@ -1,4 +1,4 @@
-//! The things that the runtime has noticed: a forgotten notify, and a wait under a lock.
+//! Adds the runtime's findings to the trail: a forgotten notify, and a wait under a lock.
 
 use lab_messages::Party;
 use lab_rules::seconds;
@@ -8,7 +8,7 @@ use labrt_host::{FindingKind, Operation};
 use super::failed_run::FailedRun;
 
 impl FailedRun<'_> {
-    /// Adds what the runtime has noticed. It can explain any missed limit.
+    /// Adds the runtime's findings. Each of them can explain any missed limit.
     pub(super) fn tell_findings(&mut self) {
         for finding in self.findings {
             let machine = finding.machine.as_deref().unwrap_or("the test");

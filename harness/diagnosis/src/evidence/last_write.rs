@@ -13,12 +13,13 @@ pub(super) enum State {
     TermAndVote,
     Log,
     Snapshot,
-    /// The index of the last entry that it has applied.
+    /// The index of the last entry that the server has applied.
     Applied,
 }
 
 impl State {
-    /// `None` if the wrong step depends on variables that no save or message shows, such as the match index.
+    /// The part of the state that `breach` depends on. `None` if no save or message shows that
+    /// part, as for the match index.
     pub(super) fn behind(breach: Breach) -> Option<Self> {
         let is_about_term = E5.is_among(breach.rules) || E10.is_among(breach.rules);
         Some(match RuleId::first_of(breach.rules)? {
@@ -49,7 +50,7 @@ impl Write<'_> {
     }
 }
 
-/// How a [`State`] has got its value.
+/// The last write to a `State`, and any restart since.
 #[derive(Clone, Copy, Default)]
 pub(super) struct LastWrite<'a> {
     pub(super) write: Option<Write<'a>>,
@@ -58,7 +59,7 @@ pub(super) struct LastWrite<'a> {
 }
 
 impl<'a> LastWrite<'a> {
-    /// `actions` are those of one server, in their order.
+    /// Finds the last write to `state` among `actions`, which are those of one server, in order.
     pub(super) fn of(
         state: State,
         trace: &'a Trace,
@@ -96,7 +97,8 @@ impl<'a> LastWrite<'a> {
                 last_save = Some(Write { action, trigger: None, request: None, is_saved: true });
             }
             seen.add(&step, trace);
-            // One entry may have been on its way. After a second, the applier has taken over again.
+            // After a snapshot, one entry may still have been in flight. A second entry shows that
+            // the applier has resumed, so the snapshot is no longer the last write.
             if state == State::Applied && 1 < seen.applied_count {
                 last = Self::default();
             }
@@ -109,7 +111,7 @@ impl<'a> LastWrite<'a> {
         self.restart.is_some() && self.write.is_some_and(|it| !it.is_saved)
     }
 
-    /// Whether `step` only saves the last write, or tells others of it.
+    /// Whether `step` only saves the last write, or sends a message about it.
     fn goes_on_with(&self, step: &Write<'_>) -> bool {
         let Some(write) = self.write else { return false };
         match (write.action.kind, step.action.kind) {
@@ -151,7 +153,7 @@ pub(super) fn trigger_of(action: &ServerAction, trace: &Trace) -> Option<Trigger
     }
 }
 
-/// The things that a server has seen so far. A request with nothing new need not change it.
+/// What a server has seen so far. A request that brings nothing new does not count as a write.
 #[derive(Default)]
 struct Seen {
     term: Option<u64>,

@@ -1,7 +1,7 @@
 //! Follows a failure back to the lines of the submission that led to it.
 //!
-//! The runner repeats a failed run, and `lab-trace` keeps what happens. `FailedRun` then follows the trail
-//! that the violation declares:
+//! The runner repeats a failed run, and `lab-trace` records what happens. `FailedRun` then follows
+//! the kind of trail that the violation declares:
 //!
 //! * a wrong step: `acts`, `last_write`, `signs`, `split_save` and `votes`
 //! * work that has stopped: `elections`, `replication`, `operations` and `moves`
@@ -15,13 +15,13 @@
 //! With the real state of the servers, `effects` and `restarts` add the changed fields to each step, and
 //! `invariants` looks for the step at which the trail should begin.
 //!
-//! They write the *trail*, and note *clues*: facts of this run that point to a rule. `reasons` turns the
-//! clues into guesses.
+//! These modules write the *trail*, and note *clues*: facts of this run that point to a rule.
+//! `reasons` turns the clues into guesses.
 //!
 //! Nothing here decides a verdict or proves a rule.
 //!
-//! Add no clue: one that is fitted to a bug seldom helps with another. Tell the fact in the trail instead. Give a
-//! new kind of trail its own type, which reads the trace.
+//! Do not add clues: a clue that is fitted to one bug seldom helps with another. Put the fact in
+//! the trail instead. Give a new kind of trail its own type, which reads the trace.
 
 mod acts;
 mod changes;

@@ -12,7 +12,7 @@ use super::failed_run::{FailedRun, Strength};
 use super::text::{AT_ONCE, LATE};
 use crate::rule_id::RuleId::*;
 
-/// Calls between two groups still go on if the last one is at most this old.
+/// Calls between two groups count as ongoing if the last one is at most this old.
 const RECENTLY: Duration = Duration::from_secs(2);
 
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -53,8 +53,9 @@ impl<'a> FailedRun<'a> {
         moves
     }
 
-    /// The first query with which a server of `group` got the highest configuration that any has got. If
-    /// the group asks by number, its queries for the latest one do not show how far it is.
+    /// The first query that gave a server of `group` the highest configuration that the group has.
+    /// Queries by number take priority, because a query for the latest configuration does not show
+    /// the group's progress.
     fn newest_config(&self, group: GroupIndex) -> Option<&'a Query> {
         let queries = self.trace.queries.iter().filter(|query| query.by.group() == Some(group));
         queries.rev().max_by_key(|query| (query.asked.is_some(), query.got))
@@ -64,7 +65,8 @@ impl<'a> FailedRun<'a> {
         self.newest_config(group).map_or(0, |query| query.got)
     }
 
-    /// Whether the clerk has not asked the controller since the latest configuration was made.
+    /// Reports a clerk that has not asked the controller since the latest configuration was made.
+    /// Returns whether that is the case.
     pub(super) fn tell_stale_clerk(&mut self, operation: &Operation) -> bool {
         let client = Party::Client(operation.client);
         let last = self.trace.queries.iter().rfind(|query| query.by == client);
@@ -139,7 +141,7 @@ impl<'a> FailedRun<'a> {
         self.tell(query.by, query.at, text, None);
     }
 
-    /// No move explains why the group is stuck.
+    /// Explains a stuck group if no shard move accounts for it.
     fn explain_idle_group(&mut self, group: GroupIndex) {
         self.tell_config(group);
         let name = self.group_name(group);
@@ -212,7 +214,8 @@ impl<'a> FailedRun<'a> {
         }
     }
 
-    /// Tells of a call that the receiver has put into its log, and answered without a wait.
+    /// Reports a call that the receiver put into its log, but answered without waiting for the
+    /// commit.
     fn tell_early_confirmation(&mut self, step: &Move, calls: &[&Call]) {
         let is_early = |call: &&&Call| {
             let is_its_save = |action: &ServerAction| {
@@ -231,7 +234,8 @@ impl<'a> FailedRun<'a> {
         }
     }
 
-    /// Tells of a reply from before this move, after which the calls for it have ended.
+    /// Reports a late reply to a call from before this move, if the calls for the move stopped
+    /// after it.
     fn tell_late_reply(&mut self, step: &Move, last_call: Duration) {
         let is_late = |(_, call): &(usize, &Call)| {
             let partner = call.from.group().and_then(|group| step.partner_of(group));
@@ -245,8 +249,8 @@ impl<'a> FailedRun<'a> {
         }
     }
 
-    /// Tells of a source group that went on to the configuration of `step` before it can have got the
-    /// shard.
+    /// Reports a source group that advanced to the configuration of `step` before it can have
+    /// received the shard.
     fn tell_skipped_arrival(&mut self, step: &Move) {
         let brings_it =
             |it: &Move| it.shard == step.shard && it.to == step.from && it.number < step.number;
@@ -259,7 +263,7 @@ impl<'a> FailedRun<'a> {
                 })
                 .map(|it| it.at)
         };
-        // A group that asks for one configuration after the other has then adopted the one before.
+        // A group that asks for configurations in order has adopted one when it asks for the next.
         let (Some(before), Some(after)) = (got(step.number), got(step.number + 1)) else { return };
         let calls = self.calls_between(&arrival);
         if before < after && calls.iter().all(|call| call.answered().is_none_or(|at| after < at)) {
@@ -303,7 +307,7 @@ impl<'a> FailedRun<'a> {
         }
     }
 
-    /// Tells of a leader that came after `since`, and has no entry of its own term.
+    /// Reports a leader that was elected after `since`, and has sent no entry of its own term.
     fn tell_new_leader(&mut self, group: GroupIndex, since: Duration) {
         let Some((leader, term)) = self.leader(group) else { return };
         let leads = |call: &&Call| {

@@ -139,8 +139,8 @@ impl<'a> FailedRun<'a> {
         }
     }
 
-    /// Whether an old state of `server` can explain its wrong answer. It cannot double a write, or lack
-    /// one that this incarnation has acknowledged.
+    /// Whether a stale state on `server` can explain its wrong answer. A stale state cannot
+    /// duplicate a write, or lack one that this incarnation has acknowledged.
     fn may_be_behind(&self, server: Party, violation: &Violation) -> bool {
         if [Breach::APPLIED_TWICE, Breach::APPENDS_REORDERED, Breach::FOREIGN_VALUE]
             .contains(&violation.breach)
@@ -157,8 +157,8 @@ impl<'a> FailedRun<'a> {
             .is_none_or(|call| call.to != server || call.answered() < self.last_restart(server))
     }
 
-    /// Notes a clerk that has returned after a reply which it had taken for a refusal before, and returns
-    /// whether it has. `calls` are those of one operation.
+    /// Adds a clue if the clerk returned after a reply that it had earlier treated as a refusal.
+    /// Returns whether it did. `calls` are those of one operation.
     pub(super) fn note_giving_up(&mut self, calls: &[&Call]) -> bool {
         let Some(last) = calls.iter().rfind(|call| call.delivered.is_some()) else { return false };
         let has_same_reply = |call: &&Call| {
@@ -231,7 +231,8 @@ impl<'a> FailedRun<'a> {
         self.explain_refusals_of_leader(operation, group, &answered.collect::<Vec<_>>());
     }
 
-    /// The leader gets the request again and again, and the clerk is not content with its replies.
+    /// Explains a clerk that keeps sending its request to the leader, and accepts none of the
+    /// replies.
     fn explain_refusals_of_leader(
         &mut self,
         operation: &Operation,
@@ -275,7 +276,8 @@ impl<'a> FailedRun<'a> {
         self.tell_timeless(last.to, text, Line::passed(self.last_line_of_handler(last)));
     }
 
-    /// Explains it if the last handlers have all given up on entries that were committed later.
+    /// Reports it if the last handlers all gave up on entries that were committed later. Returns
+    /// whether they did.
     fn explain_impatience(&mut self, group: GroupIndex, answered: &[&Call]) -> bool {
         const TRIES: usize = 3;
         let commit = self.commit_of(group);
@@ -312,7 +314,7 @@ impl<'a> FailedRun<'a> {
         lines.rfind(|line| are_of_one_crate(line, &first))
     }
 
-    /// The clerk has sent nothing since `last`.
+    /// Explains why the clerk has sent nothing since its request `last`.
     fn explain_last_call(&mut self, operation: &Operation, last: &Call) {
         self.tell_exchange(&format!("the last request of client {} is", operation.client), last);
         let is_handler = |it: &&&labrt_host::watch::ThreadReport| Some(it.number) == last.handler;

@@ -1,6 +1,6 @@
 //! Reads the fields of Figure 2 in a real state, if they have the paper's names in any letter case.
 //!
-//! It infers no layout: a log is only a list, whose indexes are not known.
+//! This file infers no layout: it treats a log as a plain list, whose log indexes are not known.
 
 use lab_trace::{Bracket, Compound, Fields, Item};
 
@@ -73,7 +73,8 @@ impl<'a> PaperState<'a> {
         self.number(TERM).or_else(|| self.term_next_to_vote())
     }
 
-    /// Many structs have a field `term`. The one with the vote has the current term.
+    /// Finds a field `term` in the struct that also has the vote. Many other structs have such a
+    /// field, but theirs is not the current term.
     fn term_next_to_vote(&self) -> Option<Field<u64>> {
         let owner = |path: &'_ str| path.rsplit_once('.').map(|(owner, _)| owner.to_owned());
         let (vote, _) = self.field(VOTE)?;
@@ -91,7 +92,7 @@ impl<'a> PaperState<'a> {
         self.number(APPLIED)
     }
 
-    /// Any value but a number means that there is no vote.
+    /// The vote. Any value other than a number means that there is none.
     pub(super) fn vote(&self) -> Option<Field<Option<u64>>> {
         let (path, item) = self.field(VOTE)?;
         Some(Field { path: path.clone(), value: item.number() })
@@ -140,7 +141,8 @@ impl<'a> PaperState<'a> {
     }
 }
 
-/// A list that leaves out the server itself has no clear numbering.
+/// The items of a list or a map, each with its server's number. A list must have one item for each
+/// server, because its numbering is unclear if it leaves out the server itself.
 fn by_server(text: &str, server_count: usize) -> Vec<(usize, Item<'_>)> {
     match Compound::parse_unwrapped(text) {
         Some(list) if list.bracket == Bracket::Square && list.items.len() == server_count => {

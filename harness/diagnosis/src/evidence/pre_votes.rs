@@ -1,4 +1,5 @@
-//! The trail of an election that a pre-vote should have prevented, and of pre-votes that lead to none.
+//! The trail of an election that a pre-vote should have prevented, and of pre-votes that never lead
+//! to an election.
 
 use std::collections::BTreeSet;
 use std::time::Duration;
@@ -14,7 +15,8 @@ use super::text::span;
 use crate::rule_id::RuleId::*;
 
 impl<'a> FailedRun<'a> {
-    /// `server` has raised its term without a majority, or has lost leadership to a server that has.
+    /// Explains why `server` raised its term without a majority, or lost its leadership to a server
+    /// that did.
     pub(super) fn explain_disruption(&mut self, group: GroupIndex, server: Option<Party>) {
         let Some(server) = server else { return };
         let last_own =
@@ -30,7 +32,7 @@ impl<'a> FailedRun<'a> {
         }
     }
 
-    /// Tells which pre-votes came before the vote request `stood`.
+    /// Explains what allowed the vote request `stood`, from the pre-votes before it.
     fn explain_permission(&mut self, group: GroupIndex, stood: &Call) {
         let server = stood.from;
         let name = self.name(stood.from);
@@ -88,7 +90,8 @@ impl<'a> FailedRun<'a> {
         }
     }
 
-    /// The pre-vote has changed its voter, or one of the two servers had a leader.
+    /// Reports the pre-vote `call`, and whether it changed the voter's state or one of the two
+    /// servers had a leader.
     fn explain_answer_to_pre_vote(&mut self, call: &Call) {
         self.tell_exchange(&format!("{} asked with", self.name(call.from)), call);
         if self.has_changed_voter(call) {
@@ -112,7 +115,8 @@ impl<'a> FailedRun<'a> {
         }
     }
 
-    /// The sender of `last` has lost leadership, and nobody has campaigned in a later term.
+    /// Explains why the sender of `last` lost its leadership although no server started an election
+    /// in a later term.
     fn explain_resignation(&mut self, last: &Call) {
         let name = self.name(last.from);
         let term = last.rpc.term().unwrap_or_default();
@@ -138,7 +142,7 @@ impl<'a> FailedRun<'a> {
                 .any(|action| matches!(action.kind, ActionKind::Saves(_)) && is_of_handler(action))
     }
 
-    /// A majority is connected, and has applied nothing new.
+    /// Explains why a connected majority has applied nothing new.
     pub(super) fn explain_stuck_majority(&mut self, group: GroupIndex) {
         let is_recent = |it: &&Call| self.at < it.sent + TIMEOUT_MAX;
         let is_heard = |it: &&Call| it.rpc.last().is_some() && it.is_accepted();
@@ -231,7 +235,8 @@ impl<'a> FailedRun<'a> {
         true
     }
 
-    /// The term of an entry that the sender of `pre_vote` had under its last leader, if it names an earlier one.
+    /// If `pre_vote` understates the term of its sender's last entry: the higher term that the
+    /// sender's log had under its last leader.
     fn understated_term(&self, pre_vote: &Call) -> Option<u64> {
         let server = pre_vote.from;
         let shown = |it: &Call| {
@@ -259,7 +264,8 @@ impl<'a> FailedRun<'a> {
         calls.filter(|call| wanted(call)).map(|call| call.to).collect::<BTreeSet<_>>().len()
     }
 
-    /// The time since `server` had a leader, if no sensible timeout can have run out by `at`.
+    /// The time from the last sign of a leader on `server` to `at`, if that is shorter than any
+    /// sensible election timeout.
     fn had_leader(&self, server: Party, at: Option<Duration>) -> Option<Duration> {
         self.time_without_leader(server, at?).filter(|time| *time < TIMEOUT_MIN)
     }

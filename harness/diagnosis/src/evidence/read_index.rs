@@ -1,4 +1,4 @@
-//! The trail of a read without the log that is stale, or that gets no index.
+//! The trail of a ReadIndex read that is stale, or that gets no index.
 
 use lab_messages::{GroupIndex, Party};
 use lab_rules::voters::members;
@@ -36,7 +36,8 @@ impl FailedRun<'_> {
         self.tell_action(action);
     }
 
-    /// The missed command is that of a later leader (F2), or else `server` could have known of it (F1).
+    /// Explains a read index that misses a committed command. Either a later leader committed that
+    /// command (F2), or `server` could have known of it (F1).
     fn explain_stale_index(&mut self, group: GroupIndex, server: Party, read: OpenRead) {
         let Some((index, by)) = read.newest else { return };
         let mut actions = self.actions(self.servers(group)[by]);

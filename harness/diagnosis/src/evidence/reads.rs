@@ -16,8 +16,8 @@ use super::writes::{Logged, contains, written};
 use crate::rule_id::RuleId::*;
 
 impl FailedRun<'_> {
-    /// Notes an answer to a read that its server could not give yet, or no longer. Returns whether it is
-    /// one.
+    /// Reports a read that was answered too early, without a value, or by a group that no longer
+    /// owns the key. Returns whether that is the case.
     pub(super) fn note_early_answer(&mut self, read: &Operation, call: &Call) -> bool {
         let (Some(group), Some(at)) = (call.to.group(), call.answered()) else { return false };
         let name = self.name(call.to);
@@ -77,7 +77,8 @@ impl FailedRun<'_> {
         (owner != Some(group) && self.trace.queries.iter().any(has_got)).then_some(config.number)
     }
 
-    /// Notes the clues in the reply to a read. Returns whether it is the answer to another request.
+    /// Reports a reply to a read that contains a value of another key, and so answers another
+    /// request. Returns whether that is the case.
     pub(super) fn note_reply_to_read(&mut self, read: &Operation, call: &Call) -> bool {
         let (Some(input), Some((_, reply))) = (read.input(), &call.reply) else { return false };
         let writes = || self.trace.operations.iter().filter_map(written);
@@ -98,7 +99,7 @@ impl FailedRun<'_> {
         false
     }
 
-    /// `copy` is the only committed entry with `write`.
+    /// Explains a wrong read by what happened after `copy`, the only committed entry with `write`.
     pub(super) fn explain_later_events(
         &mut self,
         write: &Operation,
@@ -120,7 +121,7 @@ impl FailedRun<'_> {
         }
     }
 
-    /// Tells of a write that a group has logged before it knew that it owns the key.
+    /// Reports a write that a group logged before it knew that it owns the key.
     fn tell_early_write(&mut self, write: &Operation, copy: Logged<'_>) {
         if self.trace.configs.is_empty() {
             return;
@@ -144,7 +145,7 @@ impl FailedRun<'_> {
         }
     }
 
-    /// Tells it if the shard has left the group of the write, or has come to it.
+    /// Reports a move of the written shard from or to the group that logged the write.
     fn explain_moves(&mut self, write: &Operation, copy: Logged<'_>, until: Duration) {
         let Some((key, _)) = written(write) else { return };
         let got =
@@ -175,8 +176,8 @@ impl FailedRun<'_> {
         self.tell(Party::Test, step.at, moved, None);
     }
 
-    /// Tells it if a server of `group` has got its state from a snapshot in this time, and has then
-    /// led.
+    /// Reports a server of `group` that restored its state from a snapshot during `time`, and later
+    /// became leader. Returns whether there is one.
     pub(super) fn tell_restore(&mut self, group: GroupIndex, time: Range<Duration>) -> bool {
         let has_led = |action: &ServerAction| {
             self.calls().any(|call| {
@@ -211,7 +212,8 @@ impl FailedRun<'_> {
     }
 }
 
-/// The time that a handler has taken, if it was as long as a timeout and the reply has no value.
+/// The time that the handler took, if that is as long as a timeout and the reply is a single word
+/// instead of a value.
 fn wait_for_bare_reply(call: &Call) -> Option<Duration> {
     const TIMEOUT_MIN: Duration = Duration::from_millis(200);
     let (at, reply) = call.reply.as_ref()?;

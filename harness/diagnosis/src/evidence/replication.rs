@@ -22,7 +22,7 @@ struct Journey {
     leader: Party,
     term: u64,
     index: u64,
-    /// The leader has had the entry since then.
+    /// The time since which the leader has had the entry.
     since: Duration,
 }
 
@@ -39,7 +39,7 @@ impl<'a> FailedRun<'a> {
             return self.follow_election(group, None);
         };
         servers.retain(|server| *server != leader);
-        // This leader has had no time yet, so the question is why it was needed.
+        // The leader is too new to be blamed, so explain why there was an election.
         let Some(journey) = self.journey(leader, term) else {
             return self.explain_candidacy(group);
         };
@@ -70,7 +70,7 @@ impl<'a> FailedRun<'a> {
         }
     }
 
-    /// The newest entry of the leader.
+    /// The newest entry of the leader that has had enough time to be applied.
     fn journey(&self, leader: Party, term: u64) -> Option<Journey> {
         let requests =
             self.calls().filter(|call| call.from == leader && call.rpc.term() == Some(term));
@@ -86,7 +86,8 @@ impl<'a> FailedRun<'a> {
         Some(Journey { leader, term, index, since })
     }
 
-    /// The number of servers that have acknowledged `index` to `leader` by this time, with itself.
+    /// The number of servers that have acknowledged `index` to `leader` by the time `until`,
+    /// including the leader.
     pub(super) fn holder_count(&self, leader: Party, index: u64, until: Duration) -> usize {
         let acknowledges = |call: &&Call| {
             call.from == leader
@@ -138,7 +139,8 @@ impl<'a> FailedRun<'a> {
         self.last_delivery(server).and_then(index_of).unwrap_or(0)
     }
 
-    /// Explains it if `server` has long known of a commit that it has not applied.
+    /// Reports it if `server` has long known of a commit that it has not applied. Returns whether
+    /// that is the case.
     fn explain_undelivered(&mut self, server: Party) -> bool {
         let restart = self.last_restart(server);
         // A service may have read its snapshot itself, so the first index after a restart is not known.
@@ -189,7 +191,7 @@ impl<'a> FailedRun<'a> {
         true
     }
 
-    /// Tells where the applier thread waits.
+    /// Reports where the applier thread waits.
     fn tell_applier(&mut self, server: Party, since: Duration) {
         // All servers run the same code, so an entry that any of them applies shows which thread
         // that is.
@@ -222,7 +224,7 @@ impl<'a> FailedRun<'a> {
         }
     }
 
-    /// A majority holds the entry, and the leader does not announce it.
+    /// Explains why the leader does not commit an entry that a majority has.
     fn explain_uncommitted(&mut self, journey: Journey, holders: &[Party], announced: u64) {
         let acknowledgements = holders.iter().filter_map(|it| self.acknowledgement(journey, *it));
         let Some(last) = acknowledgements.max_by_key(|call| call.delivered) else { return };
@@ -233,7 +235,7 @@ impl<'a> FailedRun<'a> {
         self.tell_dropped_reply(last);
     }
 
-    /// Tells of a slow reply after which its thread has done nothing.
+    /// Reports a slow reply after which the calling thread did nothing.
     fn tell_dropped_reply(&mut self, call: &Call) {
         let took = call.delivered.unwrap_or(call.sent) - call.sent;
         if LATE < took && call.resumed_at.is_none() {
@@ -298,7 +300,7 @@ impl<'a> FailedRun<'a> {
         }
     }
 
-    /// `refusals` are the last replies of one follower, the newest first.
+    /// Explains why a follower keeps refusing. `refusals` are its last replies, the newest first.
     fn explain_refusals(&mut self, journey: Journey, refusals: &[&Call]) {
         let last = refusals[0];
         let leader = self.name(journey.leader);
@@ -351,7 +353,8 @@ impl<'a> FailedRun<'a> {
         offers.iter().filter_map(|call| call.rpc.last()).max()
     }
 
-    /// The entry is committed, and `follower` has it. No request has told it so.
+    /// Reports a `follower` that has the committed entry, but has accepted no request that commits
+    /// it.
     fn explain_unannounced(&mut self, journey: Journey, follower: Party) {
         let requests = self.requests(journey, follower);
         let tells = |call: &&Call| journey.index <= call.rpc.confirmed() && call.is_accepted();

@@ -13,14 +13,15 @@ use super::shown_changes::with_changes;
 
 /// One state of a server around a restart.
 pub(super) struct Restored<'a> {
-    /// The sections of the crashed incarnation, with their places.
+    /// The sections of the crashed incarnation, with their indexes.
     pub(super) before: Vec<(usize, &'a Section)>,
-    /// The last section of `make`, with its place.
+    /// The last section of `make` after the restart, with its index.
     pub(super) after: Option<(usize, &'a Section)>,
 }
 
 impl<'a> FailedRun<'a> {
-    /// Tells that `server` has restarted at this time. `line` is that of `make`, if it is to blame.
+    /// Adds the restart of `server` at the time `at` to the trail. `line` is a line of `make`, if
+    /// `make` is to blame.
     pub(super) fn tell_restart(&mut self, server: Party, at: Duration, line: impl Into<Line>) {
         let name = self.name(server);
         let mut changes = Vec::new();
@@ -47,7 +48,7 @@ impl<'a> FailedRun<'a> {
         self.tell_timeless(server, text, None);
     }
 
-    /// Tells a restart that has not restored what was saved. Returns a line of `make`.
+    /// Adds a restart that did not restore what was saved to the trail. Returns a line of `make`.
     pub(super) fn blame_restart(&mut self, server: Party, at: Duration) -> Option<String> {
         let make = self.restored(server, at).into_iter().find_map(|it| it.after);
         let mut line = Line::default();

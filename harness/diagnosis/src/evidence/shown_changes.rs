@@ -6,8 +6,8 @@ use super::paper_state::is_of_paper;
 
 /// A step shows only this many changes.
 const CHANGES_MAX: usize = 5;
-/// It shows this many parts of a field that the paper does not have. Next to fields of the paper, it shows
-/// only this many others.
+/// The most parts that a step shows of a field that is not in the paper. If fields of the paper
+/// have changed too, this limits all other fields together.
 const OTHERS_MAX: usize = 2;
 
 /// Gives `fact` the first of these changes, and counts the rest.
@@ -39,12 +39,12 @@ fn is_time(value: &str) -> bool {
     unit != value && ["s", "ms", "µs", "ns"].contains(&unit)
 }
 
-/// For example, `saved.current_term` may follow `current_term`.
+/// Whether `change` only mirrors `known`, as `saved.current_term` may mirror `current_term`.
 fn is_copy_of(change: &FieldChange, known: &FieldChange) -> bool {
     change.name.ends_with(&format!(".{}", known.name)) && change.after == known.after
 }
 
-/// The field of the state itself that has changed.
+/// The top-level field of the state that `change` belongs to.
 pub(super) fn field_of(change: &FieldChange) -> &str {
     change.name.split(['.', '[']).next().unwrap_or_default()
 }

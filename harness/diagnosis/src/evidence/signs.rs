@@ -18,7 +18,7 @@ const ONE_APPLIER: &str =
     "let one thread send both the entries and the snapshots on the apply channel";
 
 impl FailedRun<'_> {
-    /// Notes the rules that are about the message after which `action` happened.
+    /// Adds clues for the rules about the message that triggered `action`.
     pub(super) fn note_signs(&mut self, trigger: Trigger, action: &ServerAction) {
         match trigger {
             Trigger::Request(call) => self.note_request(&self.trace.calls[call], action),
@@ -55,7 +55,8 @@ impl FailedRun<'_> {
         })
     }
 
-    /// A snapshot that was new when its handler took the lock has been rightly installed.
+    /// Rules out N4 if the applied snapshot was still new when its handler took the lock. The
+    /// server was then right to install it.
     pub(super) fn note_new_snapshot(&mut self, trigger: Option<Trigger>, action: &ServerAction) {
         if let (Some(Trigger::Request(call)), ActionKind::DeliversSnapshot(index)) =
             (trigger, action.kind)
@@ -87,7 +88,7 @@ impl FailedRun<'_> {
                 Strength::Strong,
                 format!("accepted a request of term {term}, and answered with a later term"),
             ),
-            // A test asks in an earlier term to learn the present one.
+            // A test sends a request with an old term just to learn the current one.
             _ if term < own && is_refused => return,
             _ if term < own => (
                 &[E10, A6],
@@ -181,7 +182,7 @@ impl FailedRun<'_> {
         }
     }
 
-    /// Notes a snapshot of the service after which the `deliveries` have gone back.
+    /// Reports a snapshot of the service after which the applied index in `deliveries` went back.
     fn note_snapshot_before_repetition(&mut self, server: Party, deliveries: &[&ServerAction]) {
         let [.., earlier, before, last] = deliveries else { return };
         let (ActionKind::Delivers(expected), ActionKind::Delivers(index)) =
@@ -201,7 +202,8 @@ impl FailedRun<'_> {
             self.tell_action(save);
             let reason =
                 format!("the service of {} had just handed over a snapshot", self.name(server));
-            // The runner for Go also needs N9 among the suspects, to tell that a late snapshot is the cause.
+            // The Go runner also needs N9 among the suspects, to recognise a late snapshot as the
+            // cause.
             self.clue(&[N9], Strength::Strong, &reason);
         }
     }
@@ -210,7 +212,7 @@ impl FailedRun<'_> {
         self.calls().any(|call| call.from == server && call.rpc == Rpc::Vote { term })
     }
 
-    /// Notes one of the `threads` of the trail that another has overtaken between two critical sections.
+    /// Reports a race: another thread ran between two critical sections of one of `threads`.
     pub(super) fn note_gaps(&mut self, server: Party, until: Duration, threads: &[u64]) {
         let trace = self.trace;
         let name = self.name(server);

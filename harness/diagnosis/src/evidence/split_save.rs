@@ -7,8 +7,8 @@ use super::failed_run::FailedRun;
 use super::text::AT_ONCE;
 
 impl FailedRun<'_> {
-    /// Tells of a crash between two saves, if the code always saves a snapshot and its state one after the
-    /// other.
+    /// Reports a crash between two saves, if the submission always saves a snapshot and its Raft
+    /// state separately.
     pub(super) fn tell_split_save(&mut self, server: Party) {
         let before_restart =
             self.actions(server).rev().skip_while(|it| it.kind != ActionKind::Restarts);

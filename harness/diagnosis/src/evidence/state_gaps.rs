@@ -8,7 +8,7 @@ use super::failed_run::FailedRun;
 use crate::link::Harm;
 
 impl FailedRun<'_> {
-    /// Says what the report lacks of the state, and what a second replay should record.
+    /// Notes which state the report lacks, and what a second replay should record.
     pub(super) fn note_state_gaps(&mut self, harm: &Harm) {
         let Some(states) = &self.trace.states else { return };
         for (place, failures) in &states.failures {
@@ -33,8 +33,9 @@ impl FailedRun<'_> {
         }
     }
 
-    /// The sections that can have stored, counted or cut the entry at `index`: from its first request on,
-    /// those for each AppendEntries that begins before it.
+    /// The sections that can have stored, counted or truncated the entry at `index`: those that
+    /// handle an accepted AppendEntries that begins before it, or its reply, once the entry has
+    /// first been sent.
     fn sections_about(&self, index: u64) -> Vec<usize> {
         let entries = self.trace.entries.iter().filter(|((_, at, _), _)| *at == index);
         let Some(first_sent) = entries.map(|(_, entry)| entry.at).min() else { return Vec::new() };

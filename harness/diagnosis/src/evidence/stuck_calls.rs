@@ -15,7 +15,8 @@ const STUCK: Duration = Duration::from_secs(5);
 const LASTING: [&str; 2] = ["service", "wait_while_leader"];
 
 impl<'a> FailedRun<'a> {
-    /// Begins with the line at which the oldest such call waits. Goes on with the thread that it needs.
+    /// Reports the line at which the oldest stuck call waits, and then the thread that it waits
+    /// for.
     pub(super) fn explain_stuck_call(&mut self) {
         let calls = self.failure.threads.iter().filter_map(|report| {
             let wait = report.waits.as_ref()?;
@@ -53,7 +54,7 @@ impl<'a> FailedRun<'a> {
             let needed = thread.waits.as_ref()?.needs_threads.first()?;
             self.failure.threads.iter().find(|it| it.number == *needed)
         };
-        // The threads may wait in a circle.
+        // The threads may wait in a cycle, so the length of the chain needs a limit.
         std::iter::successors(next(&waiting), next).take(self.failure.threads.len()).last()
     }
 

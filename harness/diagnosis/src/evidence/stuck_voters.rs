@@ -1,7 +1,8 @@
-//! The trail of a standstill in a group whose voters can change.
+//! The trail of a lack of progress in a group whose voters can change.
 //!
-//! A server may count the voters of a configuration that nobody has applied. So no sentence here says who is a
-//! quorum for it. They only say who has asked, and who has answered.
+//! A server may count the voters of a configuration that no server has applied yet. So no sentence
+//! here claims to know that server's quorum. The sentences only report which servers have asked and
+//! answered.
 
 use lab_messages::{Field, Fields, GroupIndex, Party, Rpc};
 use lab_rules::voters::{in_words, is_quorum, members};
@@ -126,7 +127,8 @@ impl<'a> FailedRun<'a> {
         }
     }
 
-    /// Whether the receiver of `request` had more than the candidate's log under its last leader.
+    /// Whether the receiver of `request` had a more up-to-date log than the candidate under its
+    /// last leader.
     fn has_shown_newer_log(&self, request: &Call) -> bool {
         let is_held = |it: &&Call| {
             it.rpc.last().is_some()
@@ -140,7 +142,8 @@ impl<'a> FailedRun<'a> {
         })
     }
 
-    /// Notes it if the receiver of the `refused` request may take itself or the sender for a non-voter.
+    /// Adds a clue if the receiver of the `refused` request may consider itself or the sender a
+    /// non-voter.
     fn note_stranger(&mut self, refused: &Call, history: &VoterHistory) {
         let named = self.named_voters(refused.to).next_back().map(|(_, answer, _)| answer);
         let voters = named.map_or(history.at(0), |it| &it.voters);

@@ -1,4 +1,5 @@
-//! The words of a trail: parties, messages, actions, and the events that made a thread run.
+//! Writes the sentences of a trail about parties, messages, actions, and the events that made a
+//! thread run.
 
 use std::time::Duration;
 
@@ -12,13 +13,13 @@ use labapi::{SaveChange, State};
 
 use super::failed_run::{FailedRun, Line};
 
-/// No entry is committed in less time.
+/// A handler that answers within this time cannot have waited for a commit.
 pub(super) const AT_ONCE: Duration = Duration::from_millis(1);
 
 /// A message is late after this time. An unreliable network takes up to 27 ms.
 pub(super) const LATE: Duration = Duration::from_millis(40);
 
-/// "0.3 ms", "120 ms" or "2.500 s".
+/// Formats a duration, such as "0.3 ms", "120 ms" or "2.500 s".
 pub(super) fn span(time: Duration) -> String {
     match time.as_micros() {
         0..50 => "under 0.1 ms".to_owned(),
@@ -51,7 +52,7 @@ impl FailedRun<'_> {
         line_of(call.sender?.place)
     }
 
-    /// The first line of its handler that called labrt. Mostly it takes the lock.
+    /// The first line of the call's handler that called labrt. That line usually takes the lock.
     pub(super) fn handling_line(&self, call: &Call) -> Line {
         let Some(handler) = call.handler else { return Line::default() };
         let line = Line::passed(self.trace.line_of_thread(handler));
@@ -60,7 +61,7 @@ impl FailedRun<'_> {
         })
     }
 
-    /// The first such line after the call had returned.
+    /// The caller's first line that called labrt after the call had returned.
     pub(super) fn resuming_line(&self, call: &Call) -> Line {
         let line = Line { link: Link::Next, ..call.resumed_at.and_then(line_of).into() };
         let Some(sender) = call.sender else { return line };
@@ -69,11 +70,11 @@ impl FailedRun<'_> {
         })
     }
 
-    /// Tells a request and its reply. `opening` is the beginning of the sentence.
+    /// Adds a request and its reply to the trail. `opening` is the beginning of the sentence.
     pub(super) fn tell_exchange(&mut self, opening: &str, call: &Call) {
         let request = call.describe_request();
         let text = format!("{opening} {request}, sent at {}", seconds(call.sent));
-        // The line that sends an answered request of Raft has done its job.
+        // If a Raft request was answered, the line that sent it is not to blame.
         let line = if call.raft_reply().is_some() { None } else { self.sending_line(call) };
         self.tell(call.from, call.sent, text, line);
         if let Some(at) = call.answered() {
@@ -81,7 +82,8 @@ impl FailedRun<'_> {
             let reply = call.describe_reply();
             let lost = if call.delivered.is_none() { "; this reply has not arrived" } else { "" };
             let text = format!("{server} answered {reply} at {}{lost}", seconds(at));
-            // So has a follower that takes its entries, when the trail follows their sender.
+            // Neither is the handler of a follower that accepted the entries, since the trail
+            // follows their sender.
             let is_taken = call.rpc.last().is_some() && call.is_accepted();
             self.tell(
                 call.to,
@@ -92,12 +94,12 @@ impl FailedRun<'_> {
         }
     }
 
-    /// Tells the event that made a thread of `server` run.
+    /// Adds the event that made a thread of `server` run to the trail.
     pub(super) fn tell_trigger(&mut self, server: Party, trigger: Trigger) {
         self.tell_trigger_at(server, trigger, None);
     }
 
-    /// The same, with another line than that of the trigger if there is one.
+    /// Like `tell_trigger`, but uses the line `other`, if given, instead of the trigger's own line.
     pub(super) fn tell_trigger_at(&mut self, server: Party, trigger: Trigger, other: Option<Line>) {
         let name = self.name(server);
         let (at, text, line) = match trigger {
@@ -150,7 +152,8 @@ impl FailedRun<'_> {
         };
         let mut text = format!("at {}, {text}", seconds(at));
         let mut acted = at;
-        // Other steps may overtake a stalled thread, and the trail has the order of their effects.
+        // Other steps may overtake a stalled thread, so the trail orders steps by when they took
+        // effect.
         if let Some(began) = self.first_write_after(trigger)
             && at + LATE < began
         {
@@ -160,7 +163,8 @@ impl FailedRun<'_> {
         self.tell(server, acted, text, other.unwrap_or(line));
     }
 
-    /// Whether all saves pass through one helper, whose line then says nothing about any of them.
+    /// Whether all saves happen at one line. That line is then a shared helper, and reveals nothing
+    /// about any one save.
     pub(super) fn saves_at_one_line(&self) -> bool {
         let saves =
             self.trace.actions.iter().filter(|action| matches!(action.kind, ActionKind::Saves(_)));

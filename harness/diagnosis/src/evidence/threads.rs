@@ -1,5 +1,5 @@
-//! Evidence that fits any code: threads that have ended, that wait, that have woken a handler, or whose
-//! waits run out.
+//! Evidence about threads, which applies to any design: threads that have ended, are waiting, have
+//! woken a handler, or time out.
 
 use std::time::Duration;
 
@@ -24,7 +24,8 @@ impl<'a> FailedRun<'a> {
         all.filter(move |(_, thread)| thread.is_of_make && thread.machine == machine)
     }
 
-    /// Whether it has ended without a successor. Some designs start a new thread for each term.
+    /// Whether `thread` has ended without a successor. Some designs start a new thread for each
+    /// term.
     fn is_gone(&self, number: u64, thread: &Thread) -> bool {
         let is_successor = |it: &Thread| {
             !it.is_of_make && (it.machine, it.spawned_at) == (thread.machine, thread.spawned_at)
@@ -33,15 +34,15 @@ impl<'a> FailedRun<'a> {
             && !self.trace.threads.all.values().any(is_successor)
     }
 
-    /// Tells of the thread of `make` that has ended first on a server that is up. Others often end
-    /// because of it, when their channel closes.
+    /// Reports the first thread of `make` that has ended on a running server. Other threads often
+    /// end because of the first, when their channel closes.
     pub(super) fn tell_ended_thread(&mut self) {
         let mut ended = Vec::new();
         for members in &self.notes.groups {
             for server in self.servers(members.group).into_iter().filter(|it| self.is_serving(*it))
             {
                 for (number, thread) in self.threads_of_make(server) {
-                    // A thread that has never waited was no loop.
+                    // A thread that has never waited was not a loop, so it was meant to end.
                     if self.is_gone(number, thread)
                         && thread.waited_since.is_some()
                         && let Some((place, at)) = thread.last_step
@@ -64,7 +65,7 @@ impl<'a> FailedRun<'a> {
         );
     }
 
-    /// Tells of a thread that keeps others from a lock because it has ended, or is in a busy loop.
+    /// Reports a thread that holds a lock that others need, and has ended or is in a busy loop.
     pub(super) fn tell_lost_lock(&mut self) {
         let threads = &self.failure.threads;
         let needed =
@@ -84,15 +85,16 @@ impl<'a> FailedRun<'a> {
         }
     }
 
-    /// In a deadlock, the thread that waits for something else under its lock has the bug. The others only
-    /// need that lock.
+    /// Focuses on the thread of a deadlock that waits for something other than a lock while it
+    /// holds one. That thread has the bug, and the others only need its lock.
     pub(super) fn focus_on_holder(&mut self) {
         let mut waits = cycle(self.failure).into_iter();
         let holder = waits.find(|(thread, wait)| !thread.holds.is_empty() && !is_for_lock(wait));
         self.timeline.focus_on(holder.and_then(|(_, wait)| line_of(wait.place)));
     }
 
-    /// Tells where the threads of `make` have long waited on a server that does not answer a client.
+    /// Reports where the threads of `make` have long been waiting on a server that does not answer
+    /// a client.
     pub(super) fn tell_idle_threads(&mut self, server: Party) {
         let of_make: Vec<u64> = self.threads_of_make(server).map(|(number, _)| number).collect();
         let mut idle = self.waiting_threads(server);
@@ -103,7 +105,7 @@ impl<'a> FailedRun<'a> {
         self.tell_waits_of(server, &idle);
     }
 
-    /// Tells how the last wait of the handler of `call` has ended. In a service, this leads into the
+    /// Reports how the last wait of the handler of `call` ended. In a service, this leads into the
     /// apply loop.
     pub(super) fn tell_end_of_wait(&mut self, call: &Call) {
         let threads = &self.trace.threads.all;
@@ -116,7 +118,8 @@ impl<'a> FailedRun<'a> {
                     threads[&waker.thread].name
                 );
                 let lock = line_of(waker.place);
-                // It may apply further entries at the same time.
+                // The waker may apply further entries at the same instant, so the count of sections
+                // decides, not the time.
                 let section = self
                     .sections_of_thread(waker.thread, at, lock.as_deref())
                     .rfind(|section| *section < waker.section_count);
@@ -132,7 +135,8 @@ impl<'a> FailedRun<'a> {
         }
     }
 
-    /// If the failure needs a parameter: tells the timeouts that run out only with its value.
+    /// If the failure depends on an unusual parameter, reports the timeouts that expire only with
+    /// that value.
     pub(super) fn tell_exceeded_timeouts(&mut self) {
         let Some(passed) = &self.trace.timeouts_if_passed else { return };
         for (place, here, there) in self.trace.threads.timeouts.unlike(passed) {
@@ -149,12 +153,12 @@ impl<'a> FailedRun<'a> {
         }
     }
 
-    /// Tells where the threads of `party` wait. They are few if it does nothing.
+    /// Reports where the threads of `party` wait. A party that does nothing has few threads.
     pub(super) fn tell_waits(&mut self, party: Party) {
         self.tell_waits_of(party, &self.waiting_threads(party));
     }
 
-    /// The same without the threads that wait like this one.
+    /// Like `tell_waits`, but leaves out the threads that wait at the same line as `known`.
     pub(super) fn tell_other_waits(&mut self, party: Party, known: &ThreadReport) {
         let place = |thread: &ThreadReport| thread.waits.as_ref().map(|wait| wait.place);
         let mut threads = self.waiting_threads(party);
@@ -165,7 +169,8 @@ impl<'a> FailedRun<'a> {
     fn tell_waits_of(&mut self, party: Party, threads: &[&ThreadReport]) {
         const THREADS_MAX: usize = 3;
         let mut places = Vec::new();
-        // A thread that waits for news may just be idle. Any other one is kept from its work.
+        // A thread that sleeps or waits for a notification or a message may just be idle. Any other
+        // waiting thread is blocked, and is reported first.
         let is_idle = |thread: &ThreadReport| {
             thread.holds.is_empty()
                 && thread.waits.as_ref().is_some_and(|wait| {

@@ -9,14 +9,16 @@ pub(super) struct Timeline {
     sentences: Vec<(Duration, Fact)>,
     /// The time of the sentence that was added last.
     now: Duration,
-    /// The lines of the submission. The search comes closer to the bug with each one.
+    /// The source lines, in the order of the search. Each one is closer to the bug than the one
+    /// before.
     lines: Vec<String>,
-    /// The time of the first sentence, once that is settled.
+    /// The time of the first sentence, once `settle` has fixed it.
     beginning: Option<Duration>,
 }
 
 impl Timeline {
-    /// A sentence without a time continues the one that was added before it.
+    /// Adds a sentence, unless it is a duplicate. One without a time follows the sentence that was
+    /// added before it.
     pub(super) fn add(&mut self, at: Option<Duration>, fact: Fact) {
         self.now = at.unwrap_or(self.now);
         if Some(self.now) < self.beginning {
@@ -35,12 +37,13 @@ impl Timeline {
         }
     }
 
-    /// The sentences so far explain the failure. Later ones add no earlier event, and no line to quote.
+    /// Declares that the sentences so far explain the failure. After this call, earlier events and
+    /// new lines to quote are ignored.
     pub(super) fn settle(&mut self) {
         self.beginning = self.sentences.iter().map(|(at, _)| *at).min();
     }
 
-    /// The sentences from the earliest on, and their lines from the closest on.
+    /// Returns the sentences in the order of time, and their lines, the closest to the bug first.
     pub(super) fn finish(mut self) -> (Vec<Fact>, Vec<String>) {
         self.sentences.sort_by_key(|(at, _)| *at);
         let mut focus = Vec::new();

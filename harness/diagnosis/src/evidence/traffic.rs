@@ -8,7 +8,8 @@ use super::failed_run::FailedRun;
 use super::text::span;
 
 impl FailedRun<'_> {
-    /// Tells which line has sent most of the recent requests, and why it ran last.
+    /// Reports the line that has sent the most bytes in recent requests, and what triggered the
+    /// largest of its requests.
     pub(super) fn explain_traffic(&mut self) {
         const RECENT_COUNT: usize = 200;
         let mut lines: BTreeMap<String, Vec<&Call>> = BTreeMap::new();

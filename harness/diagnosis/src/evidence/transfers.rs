@@ -28,7 +28,7 @@ impl FailedRun<'_> {
             self.tell_timeless(leader, format!("it has accepted {commands} since then"), None);
         }
         if self.calls().all(|it| !it.rpc.is_vote()) {
-            return; // Its messages cannot be read.
+            return; // The submission's vote requests cannot be read.
         }
         let mut later = self.calls().filter(|it| asked.at <= it.sent && it.from == target);
         let Some(first) = later.clone().find(|it| it.rpc.is_vote() || it.rpc == Rpc::PreVote)
@@ -60,7 +60,8 @@ impl FailedRun<'_> {
         }
     }
 
-    /// Tells if the leader has sent `order` before the target had acknowledged its last command.
+    /// Reports it if the leader sent `order`, its request to start an election, before the target
+    /// had acknowledged the leader's last command.
     fn tell_order(&mut self, order: &Call) {
         let accepted = self.actions(order.from).rev().find_map(|action| match action.kind {
             ActionKind::Accepts(index) if action.at <= order.sent => Some(index),
@@ -85,7 +86,8 @@ impl FailedRun<'_> {
         }
     }
 
-    /// Returns whether the leader still sends, and has accepted nothing since a transfer long ago.
+    /// Reports a leader that still sends requests, but has accepted no command since it was asked
+    /// to transfer its leadership. Returns whether there is one.
     pub(super) fn explain_endless_transfer(&mut self, group: GroupIndex) -> bool {
         let Some((leader, _)) = self.leader(group) else { return false };
         let asked =

@@ -20,7 +20,7 @@ impl<'a> FailedRun<'a> {
         votes
     }
 
-    /// `server` is the second leader of `term`.
+    /// Explains how `server` became the second leader of `term`.
     pub(super) fn explain_second_leader(&mut self, server: Party, term: u64) {
         if server.group().is_some_and(|group| !self.has_fixed_voters(group)) {
             self.explain_won_election(server, term);
@@ -57,8 +57,8 @@ impl<'a> FailedRun<'a> {
         }
     }
 
-    /// Whether the last request that `server` has accepted or sent reaches as far as any before it. Then it had
-    /// nothing to cut.
+    /// Whether the last request that `server` accepted or sent reaches as far as any earlier one.
+    /// If so, the server had nothing to truncate.
     pub(super) fn has_only_appended(&self, server: Party) -> bool {
         let ends = Vec::from_iter(self.actions(server).filter_map(|action| match action.kind {
             ActionKind::Answers(call) if !self.trace.calls[call].is_accepted() => None,
@@ -70,7 +70,7 @@ impl<'a> FailedRun<'a> {
         ends.last() == ends.iter().max()
     }
 
-    /// `server` leads `term`, and lacks a committed entry.
+    /// Explains how `server` came to lead `term` although it lacks a committed entry.
     pub(super) fn explain_missing_entry(&mut self, server: Party, term: u64) {
         let name = self.name(server);
         let Some(vote) = self.votes_for(server, term).pop() else { return };

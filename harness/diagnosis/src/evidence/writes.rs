@@ -1,5 +1,6 @@
-//! Follows a write that a read has lost or doubled: through its requests, the log, and the moves of its
-//! shard. An entry counts as the write's if its command has the key and the value.
+//! Follows a write that a read shows to be lost or duplicated: through its requests, the log, and
+//! the moves of its shard. An entry is attributed to the write if its command contains the key and
+//! the value.
 
 use std::time::Duration;
 
@@ -21,12 +22,12 @@ pub(super) struct Logged<'a> {
     index: u64,
     pub(super) entry: &'a SentEntry,
     is_committed: bool,
-    /// Whether it is part of a shard that has arrived, and no request of a client.
+    /// Whether the entry brings in a shard from another group, and not a client's request.
     is_transfer: bool,
 }
 
 impl<'a> FailedRun<'a> {
-    /// Returns whether it has found the write that `read` is wrong about.
+    /// Follows the write that `read` is wrong about. Returns whether that write was found.
     pub(super) fn follow_writes(&mut self, read: &Operation, violation: &Violation) -> bool {
         let Some(key) = read.input().map(|input| &input.key) else { return false };
         let is_earlier = |it: &&Operation| {
@@ -39,7 +40,8 @@ impl<'a> FailedRun<'a> {
         // A service may encode its commands in a way that hides the value.
         let is_readable = writes.iter().rev().take(20).any(|it| !self.copies(it).is_empty());
         let mut copies = self.copies(write);
-        // If all look like transfers, the service only wraps its requests in more bytes.
+        // If all copies look like transfers, none is: the service just adds many bytes to each
+        // request.
         if copies.iter().any(|it| !it.is_transfer) {
             copies.retain(|it| !it.is_transfer);
         }
@@ -66,8 +68,8 @@ impl<'a> FailedRun<'a> {
         true
     }
 
-    /// If no write can be named: tells of a repeated write that reached the log since the key was last
-    /// read.
+    /// Reports a duplicated write request that reached the log since the key was last read. This is
+    /// the fallback if the wrong write is not known.
     pub(super) fn explain_late_copy(&mut self, read: &Operation) {
         let Some(key) = read.input().map(|input| &input.key) else { return };
         let is_of_key = |it: &&Operation| it.input().is_some_and(|input| input.key == *key);
@@ -98,7 +100,8 @@ impl<'a> FailedRun<'a> {
         }
     }
 
-    /// If the log cannot be read: notes that the clerk has repeated the doubled write.
+    /// Adds a clue if several requests for the duplicated write have arrived. This is the fallback
+    /// if the log cannot be read.
     pub(super) fn note_retries(&mut self, violation: &Violation) {
         let is_doubled =
             |it: &&Operation| written(it).is_some_and(|(_, text)| Some(text) == violation.write());
@@ -166,7 +169,7 @@ impl<'a> FailedRun<'a> {
         self.tell(*by, *at, text, None);
     }
 
-    /// The clerk has returned, and no committed entry has the write.
+    /// Explains a write that the clerk has returned from, although no committed entry contains it.
     fn explain_uncommitted_write(&mut self, write: &Operation, copies: &[Logged<'_>]) {
         match copies.last() {
             Some(copy) => self.tell_copy("no message shows a commit of the write; it was", *copy),
@@ -185,7 +188,7 @@ impl<'a> FailedRun<'a> {
         }
     }
 
-    /// The write is committed twice, and has taken effect twice.
+    /// Explains a write that was committed twice, and took effect twice.
     fn explain_repetition(&mut self, write: &Operation, first: Logged<'_>, last: Logged<'_>) {
         self.tell_copy("the repeated write is committed", first);
         self.tell_copy("the repeated write is committed again", last);
@@ -223,7 +226,7 @@ impl<'a> FailedRun<'a> {
         if let Some(call) = calls.iter().filter(has_brought_it).max_by_key(|call| call.arrived) {
             self.tell_end_of_wait(call);
         }
-        // A snapshot or a move can lose a request table that would have recognised it.
+        // A snapshot or a move can lose the request table that would have detected the duplicate.
         let is_restored = self.tell_restore(last.group, first.entry.at..last.entry.at);
         let moves = self.moves();
         let arrival = moves.iter().rfind(|it| it.to == last.group && it.at < last.entry.at);
@@ -243,8 +246,8 @@ impl<'a> FailedRun<'a> {
         }
     }
 
-    /// Explains it if an earlier write has come again after `write`: as a repeated put, or in a shard
-    /// that lacks `write`.
+    /// Reports an earlier write that was committed again after `write`: as a repeated put, or in a
+    /// shard that lacks `write`. Returns whether there is one.
     fn explain_overwriting(
         &mut self,
         writes: &[&Operation],
@@ -278,7 +281,7 @@ impl<'a> FailedRun<'a> {
         false
     }
 
-    /// After the write, a log has taken the key with an earlier value.
+    /// Explains a write that was overwritten by an older copy of its shard.
     fn explain_old_shard(&mut self, write: Logged<'_>, shard: Logged<'_>) {
         self.tell_copy("an earlier value of the key, without that write, is committed", shard);
         let name = self.group_name(shard.group);

@@ -50,7 +50,8 @@ impl<'a> FailedRun<'a> {
         })
     }
 
-    /// Either of two answers can be the wrong one, so the trail tells where both have come from.
+    /// Explains two conflicting answers of `voters_at`. Either one can be wrong, so the trail shows
+    /// where both came from.
     fn explain_named_voters(&mut self, group: GroupIndex, server: Party, wrong: &VotersAnswer) {
         let Some((action, _, asked_for)) = self.named_voters(server).next_back() else { return };
         let all = self.servers(group).into_iter().flat_map(|it| self.named_voters(it));
@@ -95,8 +96,8 @@ impl<'a> FailedRun<'a> {
         self.tell_action(action);
     }
 
-    /// Tells the last event after which `server` had to find its voters again: a restart, a leader's snapshot,
-    /// or entries that replace some of its own.
+    /// Reports the last event after which `server` had to recompute its voters: a restart, a
+    /// leader's snapshot, or entries that replace some of its own.
     fn tell_last_reset(&mut self, server: Party) {
         let replaces_own_entry = |call: &Call| {
             let Rpc::Append { term, prev, last, .. } = call.rpc else { return false };
@@ -128,7 +129,7 @@ impl<'a> FailedRun<'a> {
         self.tell_action(reset);
     }
 
-    /// `server` should not have won `term`.
+    /// Explains how `server` won `term`, which it should not have.
     pub(super) fn explain_won_election(&mut self, server: Party, term: u64) {
         let name = self.name(server);
         self.tell_last_reset(server);
@@ -140,7 +141,7 @@ impl<'a> FailedRun<'a> {
         }
     }
 
-    /// A leader without a quorum has committed the command at `index`.
+    /// Explains how a leader without a quorum committed the command at `index`.
     fn explain_lone_commit(&mut self, group: GroupIndex, index: u64) {
         let is_start = |action: &&ServerAction| {
             action.by.group() == Some(group) && action.kind == ActionKind::Accepts(index)
@@ -172,7 +173,8 @@ impl<'a> FailedRun<'a> {
         }
     }
 
-    /// Looks for a recent change that its leader sent with too low a commit index.
+    /// Reports a recent configuration change that its leader sent too early, as the commit index in
+    /// the request shows.
     pub(super) fn note_early_steps(&mut self, group: GroupIndex) {
         const RECENT_COUNT: usize = 3;
         let Some(history) = self.notes.voters.get(&group) else { return };
@@ -214,7 +216,8 @@ impl<'a> FailedRun<'a> {
         group: GroupIndex,
         step: &VotersAnswer,
     ) -> Option<(&'a Call, u64)> {
-        // Only the server that applied it first tells which of several entries for this index is the change.
+        // Several entries may have had this index. Only the server that first applied the change
+        // shows which one it is.
         let author = self.servers(group)[step.server];
         let term = self.term_before(author, step.at);
         // A Raft that hides no-op entries has other indexes in its messages.

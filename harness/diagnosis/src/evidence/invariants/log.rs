@@ -60,12 +60,13 @@ impl<'a> FailedRun<'a> {
             }
         }
         if requests.0.is_empty() {
-            // The messages have other fields than those of the paper, so they prove nothing.
+            // No request has the paper's fields, so the messages prove nothing.
             return Vec::new();
         }
         let servers = self.servers(group);
         let mut all = Vec::new();
-        // The match indexes that are too high now, by leader and follower, each with its term.
+        // The match indexes that are currently too high, by leader and follower, each with its
+        // term.
         let mut too_high = BTreeMap::<(Party, usize), (u64, Broken)>::new();
         for step in steps {
             too_high.retain(|(leader, _), (term, _)| *leader != step.server || *term == step.term);
@@ -96,7 +97,8 @@ impl<'a> FailedRun<'a> {
         all
     }
 
-    /// For each match index that the step has set: the follower's number, and the violation if it is one.
+    /// Checks each match index that `step` has set. Returns the follower's number, and the
+    /// violation if the index is too high.
     fn check_match_indexes(
         &self,
         step: &Step<'_>,
@@ -143,7 +145,8 @@ impl<'a> FailedRun<'a> {
         })
     }
 
-    /// Whether the step has counted the vote that completes a majority. It must reset all match indexes.
+    /// Whether `step` has counted the vote that completes a majority. Such a step must reset all
+    /// match indexes.
     fn has_won_in(&self, step: &Step<'_>, server_count: usize) -> bool {
         let Some(Trigger::Reply(vote)) = step.section.trigger else { return false };
         let vote = &self.trace.calls[vote];
@@ -203,7 +206,8 @@ impl<'a> FailedRun<'a> {
         Some(Broken { until: at + RECENTLY, rule, ..broken })
     }
 
-    /// Only a conflict may shorten a log, and a leader's requests do not conflict with each other.
+    /// Checks that a follower keeps the entries that it has acknowledged. Only a conflict may
+    /// shorten a log, and the requests of one leader never conflict with each other.
     fn check_kept_entries(&self, step: &Step<'_>, requests: &Requests<'_>) -> Option<Broken> {
         let Some(Trigger::Request(request)) = step.section.trigger else { return None };
         let Rpc::Append { last, .. } = self.trace.calls[request].rpc else { return None };

@@ -1,7 +1,7 @@
 //! Checks a few invariants of Figure 2 on the real state, against what the messages prove.
 //!
-//! Some correct designs violate them. So they never fail a run, and a violation is only told if the run
-//! links it to the harm. The first such one begins the trail.
+//! Some correct designs violate them. So they never fail a run, and a violation is only reported if
+//! the run links it to the failure. The earliest such violation begins the trail.
 //!
 //! | file | invariants |
 //! |---|---|
@@ -29,10 +29,10 @@ use crate::rule_id::RuleId::{self, *};
 
 /// The rules that a step can break if it leaves a wrong term or vote.
 const OF_TERMS: [RuleId; 9] = [E3, E5, E8, E10, L2, L3, P1, P2, P3];
-/// The same for a wrong log, commit index or match index.
+/// The rules that a step can break if it leaves a wrong log, commit index or match index.
 const OF_ENTRIES: [RuleId; 18] =
     [A1, A2, A5, A6, A7, C1, C2, C3, C5, C6, E6, E12, L5, N4, N6, R1, R2, S4];
-/// The same for an index that falls.
+/// The rules that a step can break if the commit index or the last applied index falls.
 const OF_APPLYING: [RuleId; 6] = [A7, C3, N3, N4, N8, N9];
 
 impl FailedRun<'_> {
@@ -104,7 +104,7 @@ impl FailedRun<'_> {
                         && (is_own && is_lasting || self.has_replaced(group, indexes))
                 }
             },
-            // Its leader believes that the follower has them.
+            // The leader believes that the follower still has the lost entries.
             Damage::Entries(_) => lacks_entry && is_lasting && broken.term == harm.term,
             Damage::Applied(_) if violation.is_none() => self.at <= broken.at + RECENTLY,
             Damage::Applied(indexes) => {
@@ -116,7 +116,8 @@ impl FailedRun<'_> {
         }
     }
 
-    /// Whether the last entry that the server has applied is the first of these, after its index had fallen.
+    /// Whether the server has applied the first of `indexes` again since `broken`, and nothing
+    /// after it.
     fn has_applied_again(&self, broken: &Broken, indexes: &RangeInclusive<u64>) -> bool {
         let mut deliveries = self.actions(broken.server).filter_map(|action| match action.kind {
             ActionKind::Delivers(index) if broken.at <= action.at => Some(index),
@@ -132,7 +133,7 @@ impl FailedRun<'_> {
         sent.windows(2).any(|pair| pair[0] == pair[1])
     }
 
-    /// Tells its step and its sentence. Returns the line of that step.
+    /// Adds the step of `broken` and its description to the trail. Returns the line of that step.
     fn tell_broken(&mut self, broken: &Broken) -> Option<String> {
         let line = match broken.origin {
             Origin::Section(place) => self.tell_write_of(broken, place),
@@ -154,7 +155,8 @@ impl FailedRun<'_> {
         line
     }
 
-    /// Tells the section at this place. Returns the line that has written the wrong field.
+    /// Adds the section with the index `place` to the trail. Returns the line that wrote the wrong
+    /// field.
     fn tell_write_of(&mut self, broken: &Broken, place: usize) -> Option<String> {
         let section = &self.trace.states.as_ref()?.sections[place];
         if !self.has_shown_state() {

@@ -1,4 +1,4 @@
-//! An entry that a server has acknowledged or committed survives its restart.
+//! Checks that an entry that a server has acknowledged or committed survives its restart.
 
 use std::ops::RangeInclusive;
 use std::time::Duration;
@@ -66,7 +66,8 @@ impl FailedRun<'_> {
         })
     }
 
-    /// The indexes that `step` has added, if its server has acknowledged or `committed` them, and that verb.
+    /// The indexes that `step` has added, if its server has acknowledged them or committed them.
+    /// The string says which of the two. `committed` is the commit index before the crash.
     fn promised_entries(
         &self,
         step: &Step<'_>,

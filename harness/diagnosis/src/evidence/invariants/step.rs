@@ -1,4 +1,4 @@
-//! The input and the result of a check.
+//! The input of an invariant check, `Step`, and its result, `Broken`.
 
 use std::ops::RangeInclusive;
 use std::time::Duration;
@@ -14,12 +14,12 @@ use crate::rule_id::RuleId;
 /// A critical section that has changed the state of a Raft.
 pub(super) struct Step<'a> {
     pub(super) server: Party,
-    /// The place of the section among all.
+    /// The index of the section among all sections.
     pub(super) place: usize,
     pub(super) section: &'a Section,
     pub(super) before: PaperState<'a>,
     pub(super) after: PaperState<'a>,
-    /// The term after it.
+    /// The server's term after the step.
     pub(super) term: u64,
 }
 
@@ -28,36 +28,36 @@ pub(super) struct Step<'a> {
 pub(super) struct Broken {
     pub(super) server: Party,
     pub(super) at: Duration,
-    /// The term of the server then.
+    /// The server's term at that time.
     pub(super) term: u64,
     pub(super) origin: Origin,
     /// The path of the wrong field.
     pub(super) path: String,
     /// The line that has written the wrong value, if a later one has written another part of that field.
     pub(super) write: Option<Place>,
-    /// Its value, and the fact that contradicts it.
+    /// A sentence with the field's value and the fact that contradicts it.
     pub(super) words: String,
     pub(super) damage: Damage,
     /// The rule that the step has most likely broken, if the kind of the step shows one.
     pub(super) rule: Option<RuleId>,
     /// The time up to which the server itself can show the damage.
     pub(super) until: Duration,
-    /// The earlier violation that this one rests on.
+    /// The earlier violation that has caused this one.
     pub(super) cause: Option<Box<Broken>>,
 }
 
 /// The step that is to blame.
 #[derive(Clone, Copy)]
 pub(super) enum Origin {
-    /// The section at this place.
+    /// The section with this index.
     Section(usize),
-    /// The section at this place has made a change that a restart has lost, and no save has followed.
+    /// The section with this index made a change that was never saved, and a restart lost it.
     Unsaved(usize),
     /// A restart has not restored a saved change.
     Restart,
 }
 
-/// The things that a violation can spoil.
+/// What a violation can damage.
 #[derive(Clone)]
 pub(super) enum Damage {
     /// The elections of these terms.
@@ -71,7 +71,7 @@ pub(super) enum Damage {
 }
 
 impl Step<'_> {
-    /// The last line after which `read` has returned another value.
+    /// The last line of the step that changed the value that `read` returns.
     pub(super) fn last_write<T: PartialEq>(
         &self,
         read: impl Fn(&PaperState<'_>) -> T,
@@ -98,7 +98,8 @@ impl Step<'_> {
 }
 
 impl<'a> FailedRun<'a> {
-    /// The recorded steps of a group up to the violation. Those of `make` only restore a state.
+    /// The recorded steps of a group up to the violation. Leaves out those of `make`, which only
+    /// restore a state.
     pub(super) fn steps(&self, group: GroupIndex) -> Vec<Step<'a>> {
         let Some(history) = &self.trace.states else { return Vec::new() };
         let step = |(place, section): (usize, &'a Section)| {

@@ -1,4 +1,4 @@
-//! The term never falls, and a vote lasts for its term, also across a restart.
+//! Checks that the term never falls, and that a vote lasts for its term, also across a restart.
 
 use std::time::Duration;
 
@@ -95,7 +95,8 @@ impl FailedRun<'_> {
         if vote.value == Some(candidate as u64) {
             return None;
         }
-        // A server may forget a vote that it never gives again, for example because it has won.
+        // Forgetting a vote is harmless unless the server votes for another candidate in that term.
+        // A server that has won may never do so.
         given(Duration::MAX).find(|other| *other != candidate)?;
         let text = format!(
             "{} has lost the vote that {name} gave to server {candidate} in term {term}",
