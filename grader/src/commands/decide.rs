@@ -1,4 +1,5 @@
-//! Applies the edits in a folder's table of decisions. It needs no download, and runs no test.
+//! Applies the instructor's edits of `decisions.csv` in a results folder. This needs no
+//! submissions, and runs no test.
 
 use super::history::records_in;
 use super::outcome::Outcome;

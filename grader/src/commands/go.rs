@@ -1,7 +1,7 @@
 //! Builds the runner for Go solutions, and hands the command line to it.
 //!
-//! The runner is the workspace `go/`. It needs wasmtime, so only this command builds it, and hand-outs lack it.
-//! A release archive has it built already.
+//! The runner is the workspace `go/`. It needs wasmtime, so only this command builds it, and
+//! hand-outs lack it. A release archive contains a prebuilt runner.
 
 use std::ffi::OsString;
 use std::io::{BufRead, BufReader};
@@ -25,7 +25,7 @@ pub(crate) fn run(workspace: &Path, words: &[OsString]) -> Result<u8, GradeError
         let instead = "the same command in the lab's repository, or `raftlab go`";
         return Err(GradeError::usage("a hand-out cannot run Go solutions", instead));
     };
-    // The first build takes minutes, so these answers must not wait for it.
+    // The first build takes minutes, so handle `--help` and usage errors before it.
     if words.iter().any(|word| word == "--help" || word == "-h") {
         print::out(help.replace("./grade.sh", installed::command()));
         return Ok(exit_code::ALL_PASSED);
@@ -53,8 +53,8 @@ pub(crate) fn run(workspace: &Path, words: &[OsString]) -> Result<u8, GradeError
     Err(GradeError::NoProcess(runner.exec()))
 }
 
-/// The runner next to an installed program. Its name has the version, because it must fit the Go sources
-/// that this program carries.
+/// The prebuilt runner next to the installed program, if there is one. Its name contains the
+/// version, because it must match the Go sources that this program embeds.
 fn prebuilt() -> Option<PathBuf> {
     let own = env::current_exe().and_then(fs::canonicalize).ok()?;
     let runner = own.with_file_name(format!("raftlab-go-{VERSION}"));
@@ -62,7 +62,8 @@ fn prebuilt() -> Option<PathBuf> {
 }
 
 fn build(sources: &Path) -> Result<PathBuf, GradeError> {
-    // In the user's cache, wasmtime outlives `cargo clean` and an update of the lab.
+    // Build in the user's cache, so that the build of wasmtime survives `cargo clean` and lab
+    // updates.
     let target = installed::cache_folder()?.join("go");
     let mut cargo = Command::new(env::var_os("CARGO").unwrap_or("cargo".into()))
         .args(["build", "--release", "--locked", "--message-format=json-render-diagnostics"])
@@ -89,7 +90,7 @@ fn build(sources: &Path) -> Result<PathBuf, GradeError> {
     program.map(PathBuf::from).ok_or(GradeError::NoGoRunner)
 }
 
-/// Prints nothing if cargo has nothing to do.
+/// Forwards cargo's progress messages. Prints nothing if cargo has nothing to do.
 fn show_progress(cargo: impl BufRead, target: &Path) {
     let mut is_announced = false;
     for line in cargo.lines().map_while(Result::ok).filter(|it| !it.contains("Finished")) {

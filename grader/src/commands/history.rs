@@ -38,7 +38,7 @@ pub(crate) fn history(args: &HistoryArgs) -> Result<u8, GradeError> {
     Ok(exit_code::ALL_PASSED)
 }
 
-/// Refuses a folder that has never had results.
+/// Reads the records of the commands that have changed `folder`. Fails if it has never had results.
 pub(super) fn records_in(folder: &Path) -> Result<Vec<Revision>, GradeError> {
     Lock::settle(folder)?;
     let records = history::records(folder)?;

@@ -1,5 +1,6 @@
-//! The commands, one module each. `cli` has their flags, and `session` calls the one that the
-//! command line names: `grade` if it names none. `publish` ends those that change a folder of results.
+//! The commands, one module each. `cli` has their flags, and `session` calls the command that the
+//! command line names, or else `grade`. `publish` is the last step of every command that changes a
+//! results folder.
 
 pub(crate) mod cli;
 mod decide;

@@ -5,21 +5,21 @@ use std::collections::BTreeSet;
 use crate::reports::changes::Reasons;
 use crate::results::{Decisions, Report, Subject};
 
-/// The facts that a command knows about its changes.
+/// What a command has changed, and the flags that affect how `publish` records it.
 #[derive(Default)]
 pub(crate) struct Outcome {
-    /// The reports that need not be read from their logs.
+    /// The reports that the command has in memory, so that `publish` need not read their logs.
     pub(crate) fresh: Vec<Report>,
     pub(crate) reasons: Reasons,
-    /// The fingerprint of the roster, if the command line or the download has brought it.
+    /// The fingerprint of the roster, if it comes from the command line or the download.
     pub(crate) export: Option<String>,
     /// The students that the command names. `None` for the whole class.
     pub(crate) named: Option<BTreeSet<String>>,
     pub(crate) overwrites: bool,
     pub(crate) is_merge: bool,
     pub(crate) names_column: bool,
-    /// The decisions, if they are not those in the folder's table.
+    /// The decisions to apply, if they replace those in the folder's `decisions.csv`.
     pub(crate) decisions: Option<Decisions>,
-    /// The attempts that count from now on, or no longer.
+    /// Changes to the decisions about which upload counts. `None` withdraws an earlier choice.
     pub(crate) choices: Vec<(Subject, Option<String>)>,
 }

@@ -1,4 +1,4 @@
-//! Repeats one run, and compares it with the first time.
+//! Repeats one run, and compares its result with that of the original run.
 
 use std::path::{Path, PathBuf};
 
@@ -30,7 +30,7 @@ use crate::support::print::{remark, some_of};
 
 /// How many lines the failure needs below the trace.
 const ROOM_FOR_FAILURE: usize = 14;
-/// The smallest number of lines for a trace, however low the terminal is.
+/// The minimum number of lines for a trace, however small the terminal is.
 const LINES_MIN: usize = 20;
 
 /// The number of columns in the file of `--trace`.
@@ -39,7 +39,8 @@ const TRACE_WIDTH: usize = 240;
 /// The known facts of the original run.
 struct Expected {
     hash: Option<String>,
-    /// A log has no hash for a process that died, or for a stress run that passed.
+    /// The verdict is compared too, because a log has no hash for a process that died, or for a
+    /// stress run that passed.
     verdict: Option<Verdict>,
 }
 
@@ -68,7 +69,7 @@ impl Expected {
         }
     }
 
-    /// The expectation that `result` does not meet, as text.
+    /// Describes the expectation that `result` does not meet, if there is one.
     fn contradicted_by(&self, result: &RunReport) -> Option<String> {
         match (&self.hash, self.verdict) {
             (Some(hash), _) if result.event_hash != self.hash => Some(format!("event hash {hash}")),
@@ -92,7 +93,7 @@ pub(crate) fn replay(args: &ReplayArgs) -> Result<u8, GradeError> {
     let of_flag = Expected { hash: args.expect.map(hash_text), verdict: None };
     let expected = match (&args.results, results) {
         (Some(named), _) => Expected::in_log(named, &run)?,
-        // A student may have failed at home, with a seed that the grading did not use.
+        // The log may lack the run: a student may have found a seed that the grading did not use.
         (None, Some(own)) if args.expect.is_none() => {
             Expected::in_log(own, &run).unwrap_or(of_flag)
         }
@@ -124,7 +125,7 @@ pub(crate) fn replay(args: &ReplayArgs) -> Result<u8, GradeError> {
     let (mut description, code) = describe(&finished.report, &expected, &head.version());
     let is_of_working_tree = sources.is_none() && args.battery.battery.is_none();
     if code == exit_code::NOT_REPRODUCED && is_of_working_tree && run.clock == Clock::Virtual {
-        // The order of a `HashMap` also differs between processor types.
+        // The order of a `HashMap` also differs between processor types, so it is always a suspect.
         let seeds_clocks = cfg!(all(target_os = "linux", target_env = "gnu"));
         let input = lab_bans::unseeded_input(&args.battery.place.workspace, seeds_clocks, false);
         description.extend(input.map(|input| format!("likely  {input}\n")));
@@ -153,8 +154,9 @@ pub(crate) fn replay(args: &ReplayArgs) -> Result<u8, GradeError> {
     Ok(code)
 }
 
-/// Runs the test. The expected run may be one of a grading, which has none of the user's variables. So
-/// if the run differs, this function tries that too, and leaves `runner` as the returned run had it.
+/// Runs the test. If the result is not the expected one, tries again without the user's environment
+/// variables, because a grading passes none of them on. Afterwards, `runner` has the variables that
+/// the returned run had.
 fn repeat(
     runner: &mut Runner,
     battery: &Path,
@@ -178,7 +180,8 @@ fn repeat(
     Some(second)
 }
 
-/// The run in the flags. Without a seed, the shortest failure in a submission's `results`.
+/// The run that the flags name. Without a seed, the failure with the shortest message in a
+/// submission's `results`; failures under the virtual clock come first.
 fn choose_run(
     args: &ReplayArgs,
     grading: &Grading,
@@ -296,7 +299,7 @@ fn write_trace(picture: &Picture, file: &Path) -> Result<String, GradeError> {
     Ok(format!("trace   {}, {} bytes\n", file.display(), text.len()))
 }
 
-/// The text about the run, and the exit code.
+/// Returns the description of the replayed run, and the exit code.
 fn describe(result: &RunReport, expected: &Expected, version: &str) -> (String, u8) {
     let hash = result.event_hash.as_deref();
     let of_run = format!("event hash {}, {version}", hash.unwrap_or("none"));
@@ -317,8 +320,8 @@ fn describe(result: &RunReport, expected: &Expected, version: &str) -> (String, 
     (text, exit_code::of_verdict(result.verdict))
 }
 
-/// The text deliberately does not say whether the run passed: readers would take that as the
-/// answer.
+/// The message for a run that differs from the original. It deliberately does not say whether the
+/// run passed, because readers would take that for the verdict of the original run.
 fn not_reproduced(result: &RunReport, expected: &str, of_run: &str) -> String {
     let why = match result.clock {
         Clock::Virtual => "other sources, another build, or an input that no seed decides",

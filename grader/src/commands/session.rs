@@ -1,4 +1,4 @@
-//! Calls the command that the command line names, and makes an exit code of its errors.
+//! Calls the command that the command line names, and turns its errors into exit codes.
 
 use std::ffi::OsString;
 use std::path::PathBuf;
@@ -58,7 +58,8 @@ pub(crate) fn run() -> u8 {
     }
 }
 
-/// With `--out`, the word `decide` or `go` names a folder of submissions.
+/// The command-line arguments. With `--out`, a first argument `decide` or `go` names a folder of
+/// submissions, so it gets the prefix `./` to keep clap from reading it as a command.
 fn words() -> Vec<OsString> {
     let mut words: Vec<OsString> = std::env::args_os().collect();
     let has_out = words.iter().any(|word| word.as_encoded_bytes().starts_with(b"--out"));

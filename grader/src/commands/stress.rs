@@ -23,7 +23,7 @@ use crate::run::verdict::Verdict;
 use crate::support::interrupt;
 use crate::support::print::{self, remark};
 
-/// Seeds per test, if the user set no other end.
+/// The number of seeds per test, if no flag says when to stop.
 const SEEDS: u64 = 1000;
 /// From this many runs, or from this duration, an optimised build saves more time than it takes.
 const LONG_RUN_COUNT: u64 = 100_000;
@@ -64,7 +64,8 @@ pub(crate) fn stress(args: &StressArgs) -> Result<u8, GradeError> {
         let seeds = count.saturating_sub(shard.index).div_ceil(shard.count);
         seeds.saturating_mul(tests.len() as u64).saturating_sub(known.run_count())
     });
-    // Seed by seed, so that every test has about as many runs if something ends the command early.
+    // Run all tests with one seed before the next seed, so that they have about the same number of
+    // runs if the command ends early.
     let until = args.duration.and_then(|duration| Instant::now().checked_add(duration));
     let numbers = (0..seed_count.unwrap_or(u64::MAX)).filter(|number| shard.takes(*number));
     let runs = numbers
@@ -112,8 +113,8 @@ pub(crate) fn stress(args: &StressArgs) -> Result<u8, GradeError> {
     }
 }
 
-/// Builds the battery, and returns it with the head for its runs. `run_count` is that of all shares
-/// together, so that they choose the same profile and can be merged.
+/// Builds the battery, and returns it with the head (the header) of the log. `run_count` is the
+/// total of all shards, so that they choose the same profile and can be merged.
 fn open_battery(
     args: &StressArgs,
     grading: &Grading,
@@ -151,8 +152,8 @@ fn is_long(args: &StressArgs, run_count: Option<u64>) -> bool {
 
 /// Continues the log in `folder`, whose head is `known`.
 ///
-/// Its runs must be of the same battery. No update can build the battery of another release, so the
-/// runs of one stay, and `head` says where they come from.
+/// The logged runs must come from the same battery, unless they come from another release, whose
+/// battery cannot be built after an update. Such runs are kept, and `head` records their version.
 fn resume(folder: &Path, known: Head, head: &mut Head) -> Result<Log, GradeError> {
     head.earlier.clone_from(&known.earlier);
     if known.framework_version == head.framework_version || known.clock != head.clock {
@@ -175,7 +176,7 @@ pub(crate) fn worst_code(tally: &Tally) -> u8 {
     exit_code::worst(there_are.map(exit_code::of_verdict)).unwrap_or(exit_code::NOTHING_SELECTED)
 }
 
-/// Takes the results: writes them to the log, and counts them.
+/// Writes the results of the runs to the log, and counts them.
 struct Results {
     log: Log,
     tally: Tally,
@@ -205,7 +206,8 @@ impl Results {
         Ok(Results { log, tally, reaches: Reaches::new(), keep: args.keep })
     }
 
-    /// `again` repeats a run whose output is missing.
+    /// Logs and counts one run. To keep the output of a failure under the virtual clock, it repeats
+    /// the run with `again`.
     fn take(
         &mut self,
         finished: FinishedRun,

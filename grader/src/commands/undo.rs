@@ -1,5 +1,5 @@
-//! Takes back the last command in a folder of results, or all after a given one. It is a command
-//! itself, so it loses nothing.
+//! Reverts the last command in a results folder, or all commands after a given one. An undo is
+//! recorded like any other command, so it can be reverted too.
 
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
@@ -56,7 +56,8 @@ pub(crate) fn undo(args: &UndoArgs) -> Result<u8, GradeError> {
     })
 }
 
-/// For each entry that these commands have changed, its content before the first of them.
+/// Maps each file or folder that these commands have changed to its backup from before the first of
+/// them. `None` means that it did not exist then.
 fn earlier_entries<'a>(
     folder: &Path,
     records: &'a [Revision],
@@ -64,7 +65,7 @@ fn earlier_entries<'a>(
     let mut entries = BTreeMap::new();
     for record in records.iter().rev() {
         let previous = history::previous(folder, record.number);
-        // A whole folder takes the place of the paths in it that later commands have changed.
+        // Restoring a whole folder supersedes the paths inside it that later commands have changed.
         for name in
             record.added.iter().chain(&record.replaced).filter(|it| it.starts_with(DEADLINES))
         {
@@ -73,7 +74,9 @@ fn earlier_entries<'a>(
         entries.extend(record.added.iter().map(|name| (name, None)));
         entries.extend(record.replaced.iter().map(|name| (name, Some(previous.join(name)))));
     }
-    // For another copy of the folder, an undo is a further change. But a merge can be repeated.
+    // Keep the version history, so that a merge with another copy of the folder sees the undo as a
+    // newer change. If only merges are undone, restore the history too, so that they can be
+    // repeated.
     let keeps_lineage = !records.iter().all(Revision::is_merge);
     entries.retain(|name, _| *name != OFFERS && !(*name == LINEAGE && keeps_lineage));
     if let Some(missing) = entries.values().flatten().find(|old| !old.exists()) {

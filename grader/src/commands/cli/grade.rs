@@ -129,7 +129,8 @@ impl GradeArgs {
         let framework_hash = self.battery.framework_hash();
         let mut widths = default_widths();
         if clocks == ClockChoice::Both {
-            // The tests that need much CPU time run only under the virtual clock.
+            // The CPU-heavy tests run only under the virtual clock, so more real-clock runs fit on
+            // a core.
             widths.of_real = 16 * widths.of_virtual;
         }
         let widths = PerClock {

@@ -219,7 +219,8 @@ impl BatteryArgs {
         self.place.find_framework()
     }
 
-    /// The points file in the flags, or the project's own, with the optional parts that `words` name.
+    /// Reads the points file that the flags name, or else the lab's own. Adds the hidden tests, and
+    /// the optional parts that the arguments `words` name.
     pub(crate) fn grading(&self, words: &[String]) -> Result<Grading, GradeError> {
         let grading = match &self.grading {
             Some(file) => Grading::read(file, file)?,
@@ -244,7 +245,7 @@ impl BatteryArgs {
         self.subject(tests) == Subject::ExtendedReference
     }
 
-    /// A command for submissions tests their code, and no reference.
+    /// Rejects `--extended`, for a command that tests submissions and not a reference.
     pub(crate) fn refuse_extended(&self) -> Result<(), GradeError> {
         if self.extended {
             let why = "--extended tests a reference, and no submission";
@@ -253,7 +254,7 @@ impl BatteryArgs {
         Ok(())
     }
 
-    /// The battery in the flags, or else that of the working tree.
+    /// Returns the battery that the flags name, or else builds one from the working tree.
     pub(crate) fn open(
         &self,
         grading: &Grading,
@@ -271,7 +272,8 @@ impl BatteryArgs {
         }
     }
 
-    /// The tests that the words select, among those with points and the user's own scenarios.
+    /// The tests that the arguments `words` select, among those with points and the user's own
+    /// scenarios.
     pub(crate) fn select(
         &self,
         words: &[String],
@@ -285,7 +287,8 @@ impl BatteryArgs {
         selection::select_among(words, grading, own)
     }
 
-    /// Empty for a battery that the user names, because it may come from another framework.
+    /// The hash of the framework's sources. Empty for a battery that the user names, because it may
+    /// come from another framework.
     pub(crate) fn framework_hash(&self) -> String {
         match self.battery {
             Some(_) => String::new(),
@@ -330,7 +333,8 @@ impl Cli {
     /// Decides which copy of the lab the command uses.
     pub(crate) fn find_workspace(&mut self) -> Result<(), GradeError> {
         match &mut self.command {
-            // The current folder may be a student's, with tests that the student has changed.
+            // Do not use the lab around the current folder. It may be a student's, with changed
+            // tests.
             None if self.grade.out.is_some() => self.grade.battery.place.find_framework(),
             None => self.grade.battery.find_working_tree(),
             Some(Command::Stress(args)) => args.battery.find_working_tree(),

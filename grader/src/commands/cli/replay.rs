@@ -85,7 +85,8 @@ pub(crate) struct ReplayArgs {
 }
 
 impl ReplayArgs {
-    /// The place of the word that names a submission. Names of tests have neither dots nor slashes.
+    /// The index of the argument that names a submission. Names of tests have neither dots nor
+    /// slashes.
     fn path_at(&self) -> Option<usize> {
         let is_path = |word: &String| word.contains(['/', '.']);
         let exists = |word: &String| 1 < self.words.len() && Path::new(word).exists();
@@ -102,7 +103,8 @@ impl ReplayArgs {
         }
     }
 
-    /// The points and the hidden tests. A student's results have those that their folder remembers.
+    /// Reads the points file and the hidden tests. For a student's results, the defaults are those
+    /// that the enclosing results folder remembers.
     pub(crate) fn grading(&self) -> Result<Grading, GradeError> {
         let Some(results) = self.submission() else { return self.battery.grading(&self.tests()) };
         let folder = results.join("..");
@@ -124,12 +126,14 @@ impl ReplayArgs {
         let settings = Settings::read(&folder.join(SETTINGS))?;
         let mut words = self.tests();
         words.extend(settings.iter().flat_map(|it| it.parts.clone()));
-        // A student's copy has no settings around it.
+        // A student's copy of the results has no settings file, so also take the tests from its
+        // runs.
         words.extend(report(results).iter().flat_map(Report::runs).map(|run| run.test.clone()));
         Ok(recall::grading(&self.battery, settings.as_ref(), &words, &mut Vec::new())?.0)
     }
 
-    /// The flag, or else the one that the folder of these results remembers.
+    /// The value of `--require-sandbox`, or else the one that the enclosing results folder
+    /// remembers.
     pub(crate) fn required_sandbox(&self) -> Result<Option<Required>, GradeError> {
         let results = self.submission().filter(|it| it.join(FILE).exists());
         let settings =
@@ -137,7 +141,7 @@ impl ReplayArgs {
         Ok(self.require_sandbox.or(settings.flatten().and_then(|it| it.flags.require_sandbox)))
     }
 
-    /// The other words.
+    /// The arguments that name tests: all except the path of the submission.
     pub(crate) fn tests(&self) -> Vec<String> {
         let words = self.words.iter().enumerate();
         words.filter(|(at, _)| Some(*at) != self.path_at()).map(|(_, word)| word.clone()).collect()

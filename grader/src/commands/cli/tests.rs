@@ -1,4 +1,4 @@
-//! The commands of this manual and of earlier ones are accepted.
+//! Tests that the grader accepts the commands in the manual, and those of earlier releases.
 
 use clap::CommandFactory;
 
@@ -43,7 +43,7 @@ fn the_commands_of_earlier_releases_are_accepted() {
         !parsed.is_err_and(|error| error.use_stderr())
     };
     let mut lines = Vec::from_iter(include_str!("../../../tests/releases/commands.txt").lines());
-    // `grade.sh` passes these two to `lab-serve`.
+    // Skip comments, and the two commands that `grade.sh` passes to `lab-serve`.
     lines.retain(|line| !["#", "serve", "cluster"].iter().any(|it| line.starts_with(it)));
     assert!(!is_accepted("stress 2A --removed"));
     lines.retain(|line| !is_accepted(line));

@@ -22,7 +22,7 @@ use crate::students::intake::Sources;
 use crate::support::interrupt::interrupted;
 use crate::support::print::remark;
 
-/// The place of a submission among all, and its sources.
+/// The index of a submission, and its sources.
 type Task = (usize, Arc<Sources>);
 
 pub(super) struct Builder<'a> {
@@ -75,7 +75,7 @@ impl<'a> Builder<'a> {
         Ok(count)
     }
 
-    /// Builds the submissions again whose battery was too slow, with all optimisation.
+    /// Rebuilds, with full optimisation, each submission whose battery was too slow.
     pub(super) fn optimise(&mut self, submissions: &mut [Submission]) -> Result<(), GradeError> {
         let tasks = tasks(submissions, |submission| submission.speed == Speed::TooSlow);
         let which = counted(tasks.len(), "submission");
@@ -113,7 +113,8 @@ impl<'a> Builder<'a> {
         let began = Instant::now();
         let mut built_count = 0;
         let build = |(index, sources): Task| {
-            // A process of the earlier battery may still wait for orders.
+            // Each speed gets its own folder, because a process of the slower battery may still be
+            // running.
             let home = &runner.scratch().join(format!("battery-{index}-{speed:?}"));
             let began = Instant::now();
             let task = BuildTask { home, runner, optimisation };
@@ -156,8 +157,8 @@ fn tasks(submissions: &[Submission], is_due: impl Fn(&Submission) -> bool) -> Ve
     due.filter_map(|(index, submission)| Some((index, submission.sources.clone()?))).collect()
 }
 
-/// Builds the reference in the same way. If that fails, a failed build says nothing about a
-/// submission.
+/// Builds the reference like a submission, and fails if that does not work. In that case, the
+/// failed build of a submission says nothing about its code.
 fn check_builder(
     framework: &Framework,
     task: BuildTask<'_>,
@@ -165,7 +166,8 @@ fn check_builder(
 ) -> Result<(), GradeError> {
     let wrong = |what, output: String| GradeError::Framework { what, output: Indented(output) };
     let reference = framework.reference()?;
-    // In a self-check, the reference is the student's own code.
+    // In a self-check, the reference is the student's own code, so it may be refused for the same
+    // reason.
     let is_reference = failed.is_some_and(|sources| {
         sources.files.iter().all(|(name, text)| reference.files.get(name) == Some(text))
     });

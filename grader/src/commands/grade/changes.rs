@@ -1,4 +1,4 @@
-//! Tells the instructor which results a grading replaces, and lets the new ones count at its end.
+//! Reports which results a grading replaces, and adds the new results to the transaction.
 
 use std::collections::BTreeMap;
 
@@ -9,14 +9,14 @@ use crate::results::ledger::Transaction;
 use crate::results::{Report, Status, Workplace};
 use crate::support::print::{remark, some_of};
 
-/// A student after the runs.
+/// The results of one student, after all runs.
 pub(super) struct Graded<'a> {
     pub(super) entry: &'a Entry,
     pub(super) report: Report,
     pub(super) place: Workplace,
 }
 
-/// Says why runs are repeated, before anything is built.
+/// Prints why runs will be repeated. The grader calls this before it builds any submission.
 pub(super) fn announce(students: &[(&Entry, Workplace)]) {
     let mut by_settings = BTreeMap::<String, Vec<&str>>::new();
     for (entry, place) in students {
@@ -33,7 +33,7 @@ pub(super) fn announce(students: &[(&Entry, Workplace)]) {
     }
 }
 
-/// Names the students who have sent new code, and whose days late are those of the old code.
+/// Warns about students who have sent new code, but whose days late still refer to the old code.
 pub(super) fn tell_old_lateness(students: &[(&Entry, Workplace)]) {
     let is_new = |place: &Workplace| place.change.as_ref().is_some_and(|it| it.upload.is_some());
     let those = students.iter().filter(|(it, place)| {
@@ -49,7 +49,8 @@ pub(super) fn tell_old_lateness(students: &[(&Entry, Workplace)]) {
     }
 }
 
-/// Adds the new results to the transaction. An error of the machine replaces no results.
+/// Adds the new results to the transaction. A student who was not graded because the machine failed
+/// keeps the old results.
 pub(super) fn include(
     students: Vec<Graded<'_>>,
     ledger: &mut Transaction,

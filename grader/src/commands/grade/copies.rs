@@ -1,7 +1,7 @@
 //! Recognises copies of the public reference solution.
 //!
-//! Like JPlag and MOSS, it compares runs of tokens. Comments, layout and names do not count, and
-//! neither does the code of the skeletons.
+//! Like JPlag and MOSS, it compares sequences of tokens, which this file calls *runs*. Comments,
+//! layout and names do not count, and neither does the code of the skeletons.
 
 use std::collections::{BTreeMap, HashSet};
 use std::hash::{DefaultHasher, Hash, Hasher};
@@ -13,9 +13,10 @@ use crate::build::workspace::sources_in;
 use crate::lab::student_crates::{self, STANDALONE};
 use crate::students::intake::Sources;
 
-/// Two or three statements.
+/// The number of tokens in a run. That is about two or three statements.
 const RUN_LENGTH: usize = 20;
-/// A submission with this share of a crate's runs gets a remark. Independent Rafts stay below it.
+/// A submission gets a remark if it contains this percentage of the runs of a reference crate.
+/// Independent Rafts stay below it.
 const COPIED_PERCENT_MIN: usize = 30;
 
 const KEYWORDS: [&str; 16] = [
@@ -23,12 +24,14 @@ const KEYWORDS: [&str; 16] = [
     "self", "struct", "while",
 ];
 
-/// For each crate, the runs that the reference has and the skeleton has not.
+/// For each crate, the hashes of the token runs that occur in the reference but not in the
+/// skeleton.
 #[derive(Default)]
 pub(super) struct Reference(BTreeMap<&'static str, HashSet<u64>>);
 
 impl Reference {
-    /// Empty in a hand-out, whose crates are the student's own.
+    /// Reads the reference in `workspace`. The result is empty in a hand-out, whose crates are the
+    /// student's own.
     pub(super) fn of_project(workspace: &Path) -> Self {
         let read = |folder: &Path| sources_in(folder).unwrap_or_default();
         let solved = read(workspace);
@@ -39,7 +42,7 @@ impl Reference {
         Reference(crates.map(|it| (it, &runs(&solved, it) - &runs(&skeleton, it))).collect())
     }
 
-    /// A remark, if a crate of `sources` has much of the reference.
+    /// Returns a remark if a crate of `sources` contains much of the reference.
     pub(super) fn remark(&self, sources: &Sources) -> Option<String> {
         let copied = self.percents(sources).filter(|(_, percent)| COPIED_PERCENT_MIN <= *percent);
         let shares: Vec<_> =

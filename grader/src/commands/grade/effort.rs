@@ -13,15 +13,16 @@ use crate::commands::cli::Profile;
 use crate::lab::points::part_of;
 use crate::run::plan::Run;
 
-/// Under the virtual clock, a run of these parts takes a few milliseconds of CPU time.
+/// The *light* parts. Under the virtual clock, each of their runs takes a few milliseconds of CPU
+/// time.
 const LIGHT_PARTS: [&str; 7] = ["1A", "1B", "2A", "2B", "2D", "2X", "4A"];
-/// With more light runs for one submission, optimising its crates saves time.
+/// If a submission has more light runs than this, optimising its crates saves time.
 const LIGHT_RUNS_MAX: usize = 200;
-/// With more runs for all submissions, optimising the framework saves time. One submission with all
-/// parts has fewer.
+/// If all submissions together have more runs than this, optimising the framework saves time. One
+/// submission with all parts has fewer.
 const FEW_RUNS_MAX: usize = 3000;
 
-/// The build of the framework for `run_count` runs in all.
+/// Chooses the build of the framework for a total of `run_count` runs.
 pub(super) fn base(asked: Option<Profile>, workspace: &Path, run_count: usize) -> Base {
     match asked {
         Some(Profile::Dev) => Base::WorkingTree,
@@ -30,7 +31,7 @@ pub(super) fn base(asked: Option<Profile>, workspace: &Path, run_count: usize) -
     }
 }
 
-/// The optimisation of a submission with these runs.
+/// Chooses the optimisation level for a submission with these runs.
 pub(super) fn optimisation(asked: Option<Profile>, runs: &[Run]) -> Optimisation {
     let has_few_light_runs =
         runs.len() <= LIGHT_RUNS_MAX && runs.iter().all(|run| is_light(&run.test));
@@ -46,7 +47,8 @@ pub(crate) fn is_light(test: &str) -> bool {
     LIGHT_PARTS.contains(&part_of(test))
 }
 
-/// Even a heavy test does not repay the optimiser in one run, unless the real clock makes its speed count.
+/// Whether no test runs twice under one clock, and no heavy test runs under the real clock.
+/// Optimising does not pay off for a single run, unless the real clock makes its speed matter.
 fn has_one_seed(runs: &[Run]) -> bool {
     let mut seen = BTreeSet::new();
     runs.iter().all(|run| {

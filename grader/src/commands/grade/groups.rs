@@ -9,7 +9,7 @@ use crate::error::GradeError;
 use crate::run::shard::{self, Shard};
 use crate::support::print::remark;
 
-/// Most groups have a single member.
+/// The students who share one upload. Most groups have a single member.
 pub(super) struct Group {
     /// The member whose name decides the seeds.
     pub(super) first: Entry,
@@ -30,7 +30,7 @@ pub(super) fn sent_names(groups: &[Group]) -> BTreeSet<String> {
         .collect()
 }
 
-/// The groups to grade, and their share if they are not the whole class.
+/// Returns the groups to grade, and their shard if the command grades only a share of the class.
 pub(super) fn choose(
     args: &GradeArgs,
     folder: &Path,
@@ -38,7 +38,7 @@ pub(super) fn choose(
     is_one: bool,
 ) -> Result<(Vec<Group>, Option<Shard>), GradeError> {
     let mut groups = by_upload(entries);
-    // A job that names a single submission has already chosen its work.
+    // Ignore the shard variables of job arrays and CI if the job names a single submission.
     let has_several = 1 < groups.iter().filter(|group| group.is_sent()).count();
     let variable = |name: &str| if has_several { std::env::var(name).ok() } else { None };
     let (shard, source) = shard::find(args.shard, args.shards, variable)?;
@@ -66,7 +66,8 @@ pub(super) fn choose(
     Ok((groups, shard))
 }
 
-/// The order depends on the files only, so that all machines agree on the shares.
+/// Groups the students by upload. The order depends only on the files, so that all machines agree
+/// on the shards.
 fn by_upload(entries: Vec<Entry>) -> Vec<Group> {
     let mut members = BTreeMap::<_, Vec<Entry>>::new();
     for entry in entries {

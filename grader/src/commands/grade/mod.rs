@@ -1,7 +1,8 @@
-//! Grades the working tree, or all submissions of a folder in parallel, whatever a submission does.
+//! Grades the working tree, or all submissions of a folder in parallel. A misbehaving submission
+//! does not stop the grading.
 //!
 //! The grader builds everything, does the runs under the virtual clock, and then those under the
-//! real clock. So nothing else needs the machine while time limits are real.
+//! real clock. So nothing else competes for the machine while wall-clock time limits apply.
 
 mod builds;
 mod changes;
@@ -151,7 +152,8 @@ fn grade_folder(args: &GradeArgs, ledger: &mut Transaction) -> Result<u8, GradeE
     let mut shown: BTreeMap<String, Report> =
         shown.map(|it| (it.entry.name.clone(), it.report.clone())).collect();
     let cpu = cpu_text(&runner, built_count);
-    // Points so far are better than none, and an autograder with a time limit reads them.
+    // After an interruption, keep the folder's earlier final results. If it has none, publish the
+    // points so far, because an autograder with a time limit reads them.
     if interrupted() && before.iter().any(Report::is_final) {
         print_table(args, shown, cpu);
         remark!("note    no result in `{}` has changed; the finished runs are kept", out.display());
@@ -184,7 +186,7 @@ fn grade_folder(args: &GradeArgs, ledger: &mut Transaction) -> Result<u8, GradeE
     Ok(code)
 }
 
-/// Prints the students that this command has graded, and returns their exit code.
+/// Prints the table of the students that this command has graded, and returns the exit code.
 fn print_table(args: &GradeArgs, reports: BTreeMap<String, Report>, cpu: Option<String>) -> u8 {
     let reports: Vec<Report> = reports.into_values().collect();
     print::out(class::text(&reports));

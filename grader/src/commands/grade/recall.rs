@@ -1,4 +1,4 @@
-//! Completes the flags of a grading with the settings that its folder remembers.
+//! Completes the flags of a grading with the settings that its results folder remembers.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
@@ -27,13 +27,14 @@ pub(super) struct Folder<'a> {
     pub(super) path: &'a Path,
     pub(super) settings: Option<&'a Settings>,
     pub(super) lines: &'a [Report],
-    /// Whether the grading has all students that have results.
+    /// Whether this grading covers every student who already has results.
     pub(super) is_graded_whole: bool,
     pub(super) entries: &'a [Entry],
 }
 
 impl Folder<'_> {
-    /// The plan for the tests that `words` name, and the settings to remember.
+    /// Returns the plan for the tests that the arguments `words` name, and the settings to
+    /// remember.
     pub(super) fn recall(
         &self,
         args: &GradeArgs,
@@ -64,7 +65,7 @@ impl Folder<'_> {
             remark!("as before: {}", recalled.join(" "));
         }
         let plan = args.plan(grading, tests, seeds, own.clock, own.runs);
-        // An exception for some students is no rule for the next one.
+        // Flags for a grading of only some students are an exception, so do not remember them.
         if let Some(old) = old
             && !self.is_graded_whole
         {
@@ -93,7 +94,7 @@ impl Folder<'_> {
         self.lines.iter().filter(|line| line.is_final())
     }
 
-    /// The parts that most lines have.
+    /// The most common list of parts among the existing results.
     fn parts_of_lines(&self) -> Option<Vec<String>> {
         let parts = |line: &Report| line.parts.iter().map(|part| part.part.clone()).collect();
         let all: Vec<Vec<String>> = self.graded().map(parts).collect();
@@ -101,7 +102,8 @@ impl Folder<'_> {
         different.into_iter().max_by_key(|one| all.iter().filter(|it| it == one).count()).cloned()
     }
 
-    /// Whether most uploads from a learning platform replace others, as those of another assignment do.
+    /// Whether most uploads from a learning platform differ from the files that were graded before.
+    /// That suggests the download of another assignment.
     fn has_other_uploads(&self) -> bool {
         let lines: BTreeMap<&String, &Report> =
             self.graded().map(|it| (&it.submission, it)).collect();
@@ -114,7 +116,8 @@ impl Folder<'_> {
             && answers.len() < 2 * answers.iter().filter(|is_other| **is_other).count()
     }
 
-    /// A folder has one deadline, and all its students have the same tests.
+    /// Checks that this grading fits the folder: a results folder holds one deadline, and all its
+    /// students have the same tests.
     fn check_tests(
         &self,
         parts: &[String],
@@ -153,7 +156,8 @@ impl Folder<'_> {
         })
     }
 
-    /// The folder of a release before 0.4.0 has no settings. Its lines show which flags it had.
+    /// Fails if the existing results were graded with a flag that this command lacks. A folder from
+    /// a release before 0.4.0 has no settings file, so the flags are inferred from its reports.
     fn check_old_release(&self, args: &GradeArgs, grading: &Grading) -> Result<(), GradeError> {
         let any = |is_so: &dyn Fn(&Report) -> bool| self.graded().any(is_so);
         let has_own_points = args.battery.grading.is_some();
@@ -189,7 +193,7 @@ impl Folder<'_> {
         let Some(secret) = self.settings.and_then(|old| old.secret.as_ref()) else {
             return Ok((Seeds::Counted(1), None));
         };
-        // The secret may have come through a pipe.
+        // The secret may have come through a pipe, which cannot be read again.
         let path = Path::new(&secret.path);
         let seeds = if path.is_file() { read_secret(path).ok() } else { None };
         let Some(seeds) = seeds.filter(|seeds| seeds.fingerprint() == secret.fingerprint) else {
@@ -218,8 +222,9 @@ pub(super) fn flags(args: &GradeArgs, old: Option<&Settings>) -> Flags {
     }
 }
 
-/// The points and the hidden tests in the flags, or else those in `old`. Also returns what to remember
-/// of both. `recalled` gets the flags that were left out. `words` may name optional parts.
+/// Reads the points file and the hidden tests that the flags name, or else those in `old`. Also
+/// returns what the folder should remember of both. Appends the flags taken from `old` to
+/// `recalled`. The arguments `words` may name optional parts.
 pub(crate) fn grading(
     args: &BatteryArgs,
     old: Option<&Settings>,
@@ -230,7 +235,8 @@ pub(crate) fn grading(
     let lab_has = |text: &str| fs::read_to_string(&of_lab).is_ok_and(|own| own == text);
     let (path, main) = match (&args.grading, old.map(|old| &old.points)) {
         (Some(file), _) => (absolute(file), Grading::read(file, file)?),
-        // The lab's own file needs no flag, so an edit of it counts.
+        // Use the remembered text, except for the lab's own file. That one needs no flag, so an
+        // edit of it takes effect at once.
         (None, Some(PointsFile { path, text, .. })) if *path != absolute(&of_lab) => {
             if !lab_has(text) {
                 recalled.push(format!("--grading {path}"));

@@ -1,5 +1,8 @@
-//! Runs the tests of all submissions, and then the first failure of each test again, for its
-//! picture. A few runs happen a second time, as controls.
+//! Runs the tests of all submissions, and then repeats the first failure of each test to draw its
+//! picture.
+//!
+//! A few runs are also done as *controls*, which every honest submission fails. A pass shows that
+//! the submission has tampered with the harness.
 
 use std::collections::BTreeSet;
 use std::path::PathBuf;
@@ -28,7 +31,7 @@ struct Task {
     purpose: Purpose,
 }
 
-/// Runs everything that is open, scores the results, and writes them.
+/// Does all pending runs, scores the results, and writes them.
 pub(crate) fn make_runs(
     submissions: &mut [Submission],
     plan: &Plan,
@@ -37,8 +40,8 @@ pub(crate) fn make_runs(
     make_runs_with(submissions, plan, runner, |_| Ok(()))
 }
 
-/// Does the same as [`make_runs`], with batteries of any speed. `optimise` must give a faster battery
-/// to each submission that waits for one.
+/// Like [`make_runs`], but the batteries may be built with little optimisation. `optimise` must
+/// give a faster battery to each submission that is marked `Speed::TooSlow`.
 pub(super) fn make_runs_with(
     submissions: &mut [Submission],
     plan: &Plan,
@@ -103,7 +106,8 @@ fn run_under(
             let submission = &mut submissions[task.submission];
             let name = submission.report.submission.clone();
             let needless = match task.purpose {
-                // The harness never calls the failure of a control minor.
+                // The harness never marks a control's failure as minor, so that shows tampering
+                // too.
                 Purpose::Control if result.verdict == Verdict::Pass || result.minor().is_some() => {
                     let open = submission.open.clone();
                     submission.expose(&result);
@@ -111,7 +115,7 @@ fn run_under(
                     open
                 }
                 Purpose::Control | Purpose::Harm => return is_decided,
-                // It was left out after it had begun.
+                // The run was cancelled after it had started, so ignore its result.
                 Purpose::Verdict | Purpose::Timing if !is_needed(task) => return true,
                 Purpose::Verdict | Purpose::Timing
                     if finished.may_be_too_slow && submission.speed == Speed::Reduced =>
@@ -161,15 +165,16 @@ fn run_under(
     )
 }
 
-/// The open runs under `clock`, one submission after another. So the tests that need much CPU time
-/// do not all run at the same time.
+/// The pending runs under `clock`, one submission after another. This order keeps the CPU-heavy
+/// tests of all submissions from running at the same time.
 fn tasks(submissions: &[Submission], clock: Clock) -> Vec<Task> {
     let mut tasks = Vec::new();
     let mut begun = BTreeSet::new();
     for (index, submission) in submissions.iter().enumerate() {
         let mut runs: Vec<&Run> = submission.open.iter().filter(|run| run.clock == clock).collect();
         if clock == Clock::Virtual {
-            // The estimate needs the time of each test, so their first runs come first.
+            // The estimate of the remaining time needs a sample of each test, so start with one run
+            // of each.
             let (first, later): (Vec<_>, Vec<_>) =
                 runs.into_iter().partition(|run| begun.insert(&run.test));
             runs = [first, later].concat();
@@ -179,7 +184,7 @@ fn tasks(submissions: &[Submission], clock: Clock) -> Vec<Task> {
         // checked.
         if submission.is_controlled {
             let count = if clock == Clock::Real { 1 } else { 2 };
-            // They are random, so that nobody can predict them.
+            // Choose the controls at random, so that a submission cannot predict them.
             let controls = runs.sample(&mut rand::rng(), count);
             tasks.extend(controls.map(|run| task(run, Purpose::Control)));
         }
@@ -188,7 +193,8 @@ fn tasks(submissions: &[Submission], clock: Clock) -> Vec<Task> {
     tasks
 }
 
-/// Under the real clock, the scheduler can make a correct server send a few more messages.
+/// Waives the limits on counts and sizes for a real-clock run if its test has passed under the
+/// virtual clock. The OS scheduler can make a correct server send a few more messages.
 fn purpose_of(run: &Run, submission: &Submission) -> Purpose {
     if run.clock == Clock::Real && submission.report.has_passed_virtual_runs(&run.test) {
         Purpose::Timing

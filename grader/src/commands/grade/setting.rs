@@ -1,4 +1,5 @@
-//! The settings that all students of one grading share. With them, an entry begins its report.
+//! The settings that all students of one grading share. They provide the initial content of each
+//! student's report and log.
 
 use std::collections::BTreeMap;
 
@@ -33,7 +34,8 @@ impl<'a> Setting<'a> {
         framework: &Framework,
         shard: Option<Shard>,
     ) -> Result<Self, GradeError> {
-        // Other values of the points file only decide what a run is worth.
+        // These settings can change the result of a run. The other values of the points file only
+        // decide how many points a run is worth.
         let file = &plan.grading.file;
         let settings = [
             ("the lab", framework.digest().map_err(no_files)?),
@@ -55,7 +57,7 @@ impl<'a> Setting<'a> {
         Ok(Setting { plan, sandbox, ledger, head, reference, hidden_hash: framework.hidden_hash() })
     }
 
-    /// Makes `report` that of this student.
+    /// Fills in the fields of `report` that describe the student and the settings.
     pub(super) fn describe(&self, entry: &Entry, report: &mut Report) {
         report.submission.clone_from(&entry.name);
         report.student = Some(entry.student.clone());
@@ -91,7 +93,7 @@ impl<'a> Setting<'a> {
         };
         match taken {
             Ok(sources) => {
-                // Sources that earlier results keep still have their remarks.
+                // For kept sources, the remarks were copied from the earlier report above.
                 if matches!(entry.work, Work::Sent(_)) {
                     report.remarks.extend(self.reference.remark(&sources));
                     report.remarks.extend(sources.remarks.iter().cloned());

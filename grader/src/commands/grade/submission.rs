@@ -25,10 +25,11 @@ use crate::students::intake::Sources;
 use crate::support::files::remove;
 use crate::support::interrupt::interrupted;
 
-/// This file is in the folder of results from the build until the pictures are drawn.
+/// A marker file in a submission's results. It exists from the build until the pictures are drawn,
+/// so that the next grading can draw those that an interrupted one has left out.
 const PICTURES_DUE: &str = ".pictures-due";
 
-/// The trace in the form of a terminal, for pages that show plain text.
+/// How a trace is laid out for reports that show it as terminal text.
 const TRACE: View = View {
     width: 100,
     lines_max: Some(60),
@@ -42,12 +43,12 @@ const TRACE: View = View {
 /// How fast the battery of a submission runs.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) enum Speed {
-    /// The grader has no faster one.
+    /// The battery is as fast as the grader can make it.
     #[default]
     Full,
-    /// It was built sooner, with less optimisation.
+    /// The battery has less optimisation, to save build time.
     Reduced,
-    /// The reduced speed may have decided a run. No further run happens with this battery.
+    /// The reduced speed may have affected a verdict. The remaining runs wait for a faster battery.
     TooSlow,
 }
 
@@ -55,18 +56,20 @@ pub(crate) enum Speed {
 #[derive(Default)]
 pub(crate) struct Submission {
     pub(crate) report: Report,
-    /// `None` if it was refused, or if the battery already existed.
+    /// The sources. `None` if there are none, if they were refused, or if the user names the
+    /// battery.
     pub(crate) sources: Option<Arc<Sources>>,
     pub(crate) battery: Option<PathBuf>,
     pub(crate) speed: Speed,
-    /// All its runs, and those that are still to do.
+    /// All runs of the submission. `open` has those that are still pending.
     planned: Vec<Run>,
     pub(crate) open: Vec<Run>,
-    /// Whether another person wrote it. Then some of its runs happen a second time, as controls.
+    /// Whether the code is untrusted, because somebody other than the user wrote it. Some of its
+    /// runs are then also done as controls.
     pub(crate) is_controlled: bool,
     /// The first error in writing files.
     pub(crate) trouble: Option<GradeError>,
-    /// The folder of results. `None` if the grader cannot write the working tree's folder.
+    /// The results folder and its log. `None` if the grader cannot write into the working tree.
     results: Option<Results>,
     /// The folder for the pages of its failures; `None` if no page is needed.
     pub(crate) pictures: Option<PathBuf>,
@@ -79,7 +82,8 @@ struct Results {
 }
 
 impl Submission {
-    /// A submission that only needs a report. With a battery, its grading begins now.
+    /// Creates a submission that has a report, but no results folder. If it has a `battery`, its
+    /// grading time starts now.
     pub(crate) fn new(name: &str, battery: Option<PathBuf>, plan: &Plan, sandbox: Sandbox) -> Self {
         let open = plan.runs_of(name);
         let mut report = Report::new(&plan.grading, &open, name, sandbox, &plan.seeds);
@@ -98,11 +102,11 @@ impl Submission {
         let head = Head { report, planned, sources, ..Head::new(self.report.submission.clone()) };
         let log = Log::replace(&folder, head.clone()).ok();
         self.results = log.map(|log| Results { folder, head, log });
-        self.write(); // no report of the last grading may stay
+        self.write(); // replaces the reports of the last grading
     }
 
-    /// Takes the sources of `entry`, and opens its log. Runs in the log are not repeated, if the
-    /// sources are the same, and everything else that results depend on.
+    /// Reads the sources of `entry`, and opens its log. The runs in the log are reused if neither
+    /// the sources nor any setting that affects results has changed.
     pub(crate) fn take(
         entry: &Entry,
         setting: &Setting<'_>,
@@ -145,7 +149,8 @@ impl Submission {
         submission.is_controlled = true;
         submission.results = Some(Results { folder, head, log });
         submission.pictures = Some(pictures);
-        // Undecided runs are repeated, unless the decided ones have lost their test.
+        // Undecided runs are repeated, unless the decided ones have already lost their test's
+        // points. So add the decided ones first.
         let (decided, undecided): (Vec<_>, _) =
             earlier.into_iter().partition(|run| run.verdict.counts());
         for run in decided.into_iter().chain(undecided) {
@@ -181,14 +186,15 @@ impl Submission {
         Ok((report, place))
     }
 
-    /// Whether it has open runs, or failures whose pictures an interrupted grading did not draw.
+    /// Whether the submission has pending runs, or failures whose pictures an interrupted grading
+    /// did not draw.
     pub(crate) fn needs_battery(&self) -> bool {
         let has_failed = self.report.runs().any(|run| run.verdict.is_failure());
         !self.open.is_empty() || has_failed && self.pictures_due().is_some_and(|file| file.exists())
     }
 
     pub(crate) fn pictures_drawn(&self) {
-        // If the file stays, the next grading only draws them again.
+        // If the marker cannot be removed, the next grading only draws the pictures again.
         let _ = self.pictures_due().map(std::fs::remove_file);
     }
 
@@ -196,7 +202,7 @@ impl Submission {
         Some(self.results.as_ref()?.folder.join(PICTURES_DUE))
     }
 
-    /// Handles the result of building it.
+    /// Records the result of building the submission.
     pub(crate) fn built(&mut self, result: Result<Built, NotBuilt>, grading: &Grading) {
         match result {
             Ok(Built { battery, left_out, rewrites }) => {
@@ -250,8 +256,8 @@ impl Submission {
         }
     }
 
-    /// Handles a pass in a run that nothing can pass. The submission has changed the harness, or
-    /// has written the record itself. So none of its passes count.
+    /// Refuses the submission because it has passed a control, a run that must fail. It has changed
+    /// the harness, or has written the run's record itself, so none of its passes count.
     pub(crate) fn expose(&mut self, control: &RunReport) {
         let escaped = if control.minor().is_some() { "lowered the penalty for" } else { "passed" };
         let message = format!(
@@ -264,8 +270,8 @@ impl Submission {
         self.write();
     }
 
-    /// Records why there is nothing more to grade. The next grading will find the same reason
-    /// again.
+    /// Ends the grading of this submission, and records why. A later grading will find the same
+    /// reason again.
     fn end(&mut self, status: Status, message: String) {
         self.report.status = status;
         self.report.message = message;
@@ -295,26 +301,26 @@ impl Submission {
         self.give_up(&run.test)
     }
 
-    /// Whether the test of `run` is lost, whatever that run says.
+    /// Whether the points for the test of `run` are lost, whatever the result of `run` is.
     pub(crate) fn has_lost(&self, run: &Run) -> bool {
         self.report.is_lost(run, &self.planned)
     }
 
-    /// Leaves its open and its undecided runs to a faster battery.
+    /// Marks the battery as too slow, and makes the undecided runs pending again for a faster one.
     pub(crate) fn wait_for_faster_battery(&mut self) {
         self.speed = Speed::TooSlow;
         let undecided = self.report.runs().filter(|run| !run.verdict.counts());
         self.open.extend(undecided.map(RunReport::run));
     }
 
-    /// Closes the open runs that failures of `test` have made needless, and returns them.
+    /// Cancels the pending runs that failures of `test` have made unnecessary, and returns them.
     fn give_up(&mut self, test: &str) -> Vec<Run> {
         let left_out = self.report.leave_out(test, &self.planned);
         self.open.extract_if(.., |open| left_out.contains(&&*open)).collect()
     }
 
-    /// Writes the page for a failed run to `file`, and names it in the report. Without a picture, it
-    /// names the page that an earlier grading of the same code has left.
+    /// Writes the picture of a failed run to `file`, and links it in the report. If `made` is
+    /// `None`, links the page that an earlier grading of the same code has left.
     pub(crate) fn keep_picture(
         &mut self,
         run: &Run,
@@ -333,7 +339,7 @@ impl Submission {
                 }
                 picture
             }
-            // The text of the run already says this.
+            // The run's failure message already says that the process died.
             Some(Err(NoPicture::Died)) => return,
             Some(Err(why)) => {
                 return self.report.add_picture(run, PictureLink::Missing(why.to_string()));
@@ -370,7 +376,7 @@ impl Submission {
     }
 }
 
-/// Removes the files of a submission's results that the results of other code may not replace.
+/// Removes the files from a submission's earlier results that the new results might not overwrite.
 fn remove_files_of_old_code(folder: &Path) {
     // Any of them may be missing.
     let _ = std::fs::remove_file(folder.join("build.txt"));
@@ -378,7 +384,8 @@ fn remove_files_of_old_code(folder: &Path) {
     let _ = std::fs::remove_dir_all(folder.join(SOURCES));
 }
 
-/// Opens the log in `folder`, and returns the runs in it. `head` and `report` get the rewrites of these runs.
+/// Opens the log in `folder`, and returns it with the runs that can be reused. Copies the log's
+/// remarks about compatibility rewrites into `head` and `report`.
 fn open_log(
     folder: &Path,
     head: &mut Head,
@@ -394,7 +401,8 @@ fn open_log(
         known.report.as_ref().is_some_and(|it| it.status.is_of_runs()) && known.has_same_runs(head)
     };
     let known = known.ok().filter(goes_on);
-    // If the log has all runs, no build will report its rewrites again.
+    // If the log has all runs, nothing is built, so the remarks about rewrites must come from the
+    // log.
     let remarks = known.iter().flat_map(|known| &known.report).flat_map(|report| &report.remarks);
     set_rewrites(report, remarks.filter(|it| Rewrite::is_remark(it)).cloned());
     head.report = Some(report.clone());
@@ -420,7 +428,8 @@ fn set_rewrites(report: &mut Report, rewrites: impl Iterator<Item = String>) -> 
     report.remarks != before
 }
 
-/// Notes that the tests of `krate` cannot run. With `errors`, the crate does not compile.
+/// Marks the tests that need `krate` as unable to run. `errors` are the compiler's errors, or
+/// `None` if the crate was not submitted.
 fn mark_missing(report: &mut Report, grading: &Grading, krate: &str, errors: Option<&str>) {
     for part in &mut report.parts {
         for test in &mut part.tests {

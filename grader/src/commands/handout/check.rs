@@ -16,7 +16,8 @@ use crate::run::verdict::Verdict;
 use crate::support::interrupt;
 use crate::support::print::say;
 
-/// The message of a missing part, and so of every test.
+/// The message with which an unwritten function panics. Every test of the skeletons must fail with
+/// it.
 const UNWRITTEN: &str = "not implemented yet";
 
 /// Builds the hand-out in `folder`, with `target` as target folder, and checks it. Prints the

@@ -2,11 +2,12 @@
 
 use crate::build::compat::log_crate;
 
-/// It leaves the doc tests to the runner, which keeps the battery's flags away from them.
+/// The table `lib`. It leaves the doc tests to `tests/runner.sh`, because rustdoc rejects the
+/// battery's flags.
 const LIBRARY: &str =
     "[lib]\ndoctest = false # tests/runner.sh runs them, and so does `cargo test --doc`\n\n";
 
-/// `manifest` with the crate `log`, if it `may_have_log`, and with the settings of its library.
+/// Adds the table `lib` to `manifest`, and the dependency `log` if `may_have_log` is set.
 pub(super) fn updated(manifest: &str, may_have_log: bool) -> String {
     let mut text = manifest.to_owned();
     if may_have_log {
@@ -15,7 +16,8 @@ pub(super) fn updated(manifest: &str, may_have_log: bool) -> String {
     with_library(&text).unwrap_or(text)
 }
 
-/// `None` if the student has written a table `lib`, or has none for dependencies.
+/// Inserts the table `lib`. `None` if `manifest` already has one, has no `[dependencies]`, or
+/// cannot be parsed.
 fn with_library(manifest: &str) -> Option<String> {
     if manifest.parse::<toml::Table>().ok()?.contains_key("lib") {
         return None;

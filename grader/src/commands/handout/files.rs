@@ -28,7 +28,7 @@ fn copied() -> BTreeSet<String> {
     layout::handed_out().map(str::to_owned).chain(settings).chain(pages).collect()
 }
 
-/// The files and folders of a hand-out that are not made by the grader.
+/// The files and folders that a hand-out copies from the project, by their paths in the hand-out.
 pub(super) fn framework() -> impl Iterator<Item = String> {
     copied().into_iter().map(|path| place_of(&path))
 }
@@ -122,7 +122,8 @@ fn copy_without_tests(project: &Path, path: &str, folder: &Path) -> io::Result<(
     Ok(())
 }
 
-/// A self-check builds with these copies, whatever its student does to the manifests.
+/// Saves a copy of each manifest. A self-check builds with these copies, so a student's edits of
+/// the manifests do not affect it.
 fn keep_originals(folder: &Path) -> Result<(), GradeError> {
     for Manifest { path, original } in original_manifests(folder) {
         let to = folder.join(original);

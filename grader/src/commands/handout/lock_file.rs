@@ -9,8 +9,8 @@ use crate::support::print::remark;
 
 pub(super) const NAME: &str = "Cargo.lock";
 
-/// Lets cargo drop the packages that `folder` does not need, and add those of its student. No version
-/// changes. Cargo starts in `source`, because it obeys the settings of that folder.
+/// Lets cargo drop the packages that `folder` does not need, and add those that its student uses.
+/// No version changes. Cargo starts in `source`, so that it uses the cargo settings of that folder.
 pub(super) fn resolve(source: &Path, folder: &Path) {
     let update = |flags: &[&str]| -> std::io::Result<bool> {
         let mut cargo = cargo();

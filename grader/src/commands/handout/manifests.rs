@@ -51,7 +51,8 @@ fn move_paths(dependencies: &mut dyn TableLike) {
     }
 }
 
-/// Makes the battery's package in `folder` build only these `crates`, and lab 5 if it `has_lab_5`.
+/// Makes the battery's package in `folder` build only these `crates`, and lab 5 if `has_lab_5` is
+/// set.
 pub(super) fn limit_battery(
     folder: &Path,
     crates: &[&str],
@@ -86,7 +87,7 @@ pub(super) fn remove_tests(file: &Path) -> Result<(), GradeError> {
     })
 }
 
-/// The examples in the docs are tests too, and may need the crates that are gone.
+/// Switches off unit tests and doc tests. Doc tests, too, may need the removed dev-dependencies.
 fn switch_off_library_tests(manifest: &mut DocumentMut) {
     let library = manifest.entry("lib").or_insert_with(table);
     library["test"] = value(false);

@@ -41,7 +41,8 @@ pub(crate) fn handout(args: &HandoutArgs) -> Result<u8, GradeError> {
     if !args.check {
         return Ok(exit_code::ALL_PASSED);
     }
-    // The check uses a copy, because it leaves results and the reference there.
+    // The check works on a copy, because it writes results and the reference solution into the
+    // hand-out.
     let place = project.join("target").join("handout");
     let copy = place.join("lab");
     if copy.exists() {

@@ -8,7 +8,7 @@ use toml::{Table, Value};
 use crate::lab::points::{self, FILE};
 use crate::support::print::some_of;
 
-/// The lines about the change from the text `old` to `new`. The old file is now at `kept`.
+/// Describes how the points file changes from `old` to `new`. `kept` is the backup of the old file.
 pub(super) fn describe(old: &str, new: &str, kept: &Path) -> Vec<String> {
     let [old, new] = [old, new].map(|text| text.replace("\r\n", "\n"));
     let [before, after] = [&old, &new].map(|text| text.parse::<Table>().unwrap_or_default());
@@ -51,7 +51,8 @@ fn maximums(file: &Table) -> BTreeMap<String, i64> {
     parts.map(|(name, part)| (name.clone(), points(part))).collect()
 }
 
-/// The changed values that no line about a part names. The general settings come first.
+/// Describes the changed values that the lines about parts do not cover. General settings come
+/// first.
 fn other_changes(before: &Table, after: &Table, is_in_both: impl Fn(&str) -> bool) -> Vec<String> {
     let before = values(before, "");
     let after = values(after, "");

@@ -1,4 +1,4 @@
-//! Fills in the README of a hand-out, so that it describes the parts that are out.
+//! Fills in the README of a hand-out, so that it describes the parts that students have got.
 
 use std::fs;
 use std::path::Path;
@@ -21,7 +21,8 @@ pub(super) fn fill_in(folder: &Path, grading: &Grading, is_whole: bool) -> Resul
     write_bytes(text.replace("{parts}", &table(grading)).as_bytes(), &file)
 }
 
-/// The first part of the latest lab, because the earlier labs of a staged hand-out are over.
+/// The part that the README uses as its example: the first part of the first lab. A staged hand-out
+/// uses its latest lab, because the earlier labs are over.
 fn example<'a>(parts: &[&'a str], is_whole: bool) -> &'a str {
     let current = if is_whole { parts.first() } else { parts.last() };
     let lab = current.and_then(|part| lab_of(part));

@@ -36,7 +36,7 @@ pub(super) fn report_wrong_runs(report: &Report, is_wrong: impl Fn(&&RunReport) 
 
 /// The runs of one check, each with one seed.
 pub(super) struct Runs {
-    /// `None`: all tests.
+    /// The tests to run. `None` means all.
     pub(super) tests: Option<Vec<String>>,
     pub(super) clocks: ClockChoice,
 }
@@ -80,7 +80,8 @@ pub(super) fn run_tests(
     Ok(submission.report)
 }
 
-/// Cargo's flags to optimise only the students' crates that a heavy one of `tests` runs.
+/// Cargo flags that switch off optimisation for the students' crates that no CPU-heavy test in
+/// `tests` runs.
 fn without_needless_optimisation(tests: &[String]) -> Vec<String> {
     let is_busy =
         |krate| tests.iter().any(|test| !is_light(test) && test_crates::can_run(test, krate));

@@ -1,4 +1,5 @@
-//! Limits a hand-out to the parts that are out so far, and keeps hidden tests out of its points.
+//! Limits a hand-out to a *stage*, the parts that the course has released so far. Also keeps hidden
+//! tests out of its points file.
 //!
 //! The sources of all public tests stay in it. So a hand-out has the same framework at each stage,
 //! and a seed repeats the same run for the student and for the instructor.
@@ -16,9 +17,11 @@ use crate::support::files::{remove_folder, write_bytes};
 
 /// The parts of a hand-out.
 pub(super) struct Stage {
-    /// Whether it has all public parts of the project's points file, also those of a later release.
+    /// Whether the hand-out has all public parts of the project's points file, including those that
+    /// a later release adds.
     pub(super) is_whole: bool,
-    /// The parts that somebody has named. Only optional ones add to a whole hand-out.
+    /// The parts that were named explicitly. In a whole hand-out, only optional parts make a
+    /// difference.
     pub(super) parts: BTreeSet<String>,
 }
 
@@ -31,7 +34,7 @@ impl Stage {
     pub(super) fn of_hand_out(folder: &Path) -> Self {
         let text = fs::read_to_string(folder.join(STAGE_FILE)).unwrap_or_default();
         let mut stage = Stage::of(text.split_whitespace().map(str::to_owned).collect());
-        // An update replaces a damaged points file.
+        // Ignore a damaged points file, because the update replaces it.
         if stage.is_whole
             && let Ok(grading) = Grading::of_project(folder)
         {
@@ -61,7 +64,7 @@ pub(super) fn public_parts(project: &Path) -> Result<BTreeSet<String>, GradeErro
     Ok(parts)
 }
 
-/// Gives the points file in `folder` the parts of `stage`, as far as they are `public` or optional.
+/// Limits the points file in `folder` to the parts of `stage` that are `public` or optional.
 pub(super) fn write_points(
     folder: &Path,
     stage: &Stage,
@@ -83,7 +86,8 @@ pub(super) fn limit_battery(
     stage: &Stage,
     grading: &Grading,
 ) -> Result<Vec<&'static str>, GradeError> {
-    // The hidden tests of an instructor who grades in a whole hand-out may run any crate.
+    // A whole hand-out keeps all crates: an instructor may grade in it with hidden tests that run
+    // any crate.
     let is_run = |krate: &&str| {
         stage.is_whole || grading.test_names().any(|test| grading.can_run(&test, krate))
     };
@@ -98,7 +102,7 @@ pub(super) fn limit_battery(
     Ok(crates)
 }
 
-/// Notes that the hand-out in `folder` has only `parts`, for its next update.
+/// Records that the hand-out in `folder` has only `parts`, for its next update.
 pub(super) fn write_parts(folder: &Path, parts: &BTreeSet<String>) -> Result<(), GradeError> {
     let names: String = parts.iter().map(|part| format!("{part}\n")).collect();
     write_bytes(names.as_bytes(), &folder.join(STAGE_FILE))

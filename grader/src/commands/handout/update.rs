@@ -16,14 +16,15 @@ use crate::reports::counted;
 use crate::support::files::{copy, files_below, last_number_in, move_to, write_bytes};
 use crate::support::print::{remark, some_of};
 
-/// The folder in the hand-out for the files of before each update.
+/// The folder in the hand-out with the backups of each update.
 const KEPT: &str = ".before-update";
-/// Students change these, and nothing in a grading depends on them.
+/// The files that students may edit, and that an update keeps. No grading depends on them.
 const SETTINGS: [&str; 6] =
     [CARGO_SETTINGS, ".devcontainer", ".gitignore", ".ignore", ".vscode", own_scenarios::FILE];
 /// The file that names the runner of `cargo test`, in the hand-out and in each of the students' crates.
 const CARGO_SETTINGS: &str = ".cargo/config.toml";
-/// Hand-outs up to release 0.7.0 had these. In a later one, such a file is the student's own.
+/// Paths that hand-outs had up to release 0.7.0. In a later hand-out, such a file is the student's
+/// own.
 const RETIRED: &[&str] = &[
     "CHANGELOG.md",
     "docs/battery-4.md",
@@ -65,7 +66,8 @@ pub(super) fn update(source: &Path, new: &Path, folder: &Path) -> Result<(), Gra
     let differs =
         |path: &&PathBuf| fs::read(new.join(path)).ok() != fs::read(folder.join(path)).ok();
 
-    // A source that the lab no longer has can keep it from compiling.
+    // Also collect the old framework files that `new` lacks. A leftover source file can break the
+    // build.
     let mut paths = below(new, new);
     let retired = if has_framework_folder(folder) { &[] } else { RETIRED };
     let others = retired.iter().chain(&[STAGE_FILE]).map(|&place| place.to_owned());
@@ -117,7 +119,8 @@ pub(super) fn update(source: &Path, new: &Path, folder: &Path) -> Result<(), Gra
     Ok(())
 }
 
-/// Gives `folder` the versions of `new`, for its own manifests. Returns the number of changed files.
+/// Replaces the lock file in `folder` with that of `new`, and fits it to the student's manifests.
+/// Returns the number of changed files.
 fn update_lock_file(
     source: &Path,
     new: &Path,
@@ -146,7 +149,7 @@ fn remove_empty_folders_around(file: &Path) {
     }
 }
 
-/// The lines about those changes that matter to a course: its parts, its points and its crates.
+/// Describes the changes that matter to a course: those of its parts, its points and its crates.
 fn news(new: &Path, folder: &Path, kept: &Path) -> Vec<String> {
     let [before, after] =
         [folder, new].map(|root| fs::read_to_string(root.join(points::FILE)).unwrap_or_default());
@@ -163,7 +166,8 @@ fn news(new: &Path, folder: &Path, kept: &Path) -> Vec<String> {
     lines
 }
 
-/// Returns the number of changed files.
+/// Updates the cargo settings, unless the student has written their own. Returns the number of
+/// changed files.
 fn update_cargo_settings(new: &Path, folder: &Path, kept: &Path) -> Result<usize, GradeError> {
     let mut count = 0;
     for place in student_crates::names().chain([""]) {
@@ -215,7 +219,8 @@ fn update_manifests(folder: &Path, kept: &Path) -> Result<usize, GradeError> {
     Ok(count)
 }
 
-/// Whether the settings in `file` need to become those in `new`. The lab's own begin with the same comment.
+/// Whether `file` is missing, or is an older version of the lab's settings in `new`. The lab's own
+/// versions are recognised by the comment in their first line.
 fn is_missing_or_outdated(file: &Path, new: &Path) -> bool {
     let Ok(new) = fs::read_to_string(new) else { return false };
     let Ok(old) = fs::read_to_string(file) else { return !file.exists() };

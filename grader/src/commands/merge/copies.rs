@@ -1,5 +1,6 @@
-//! Chooses between folders that have the same student. If only one has changed something, that one
-//! counts. If they disagree otherwise, the merge stops.
+//! Chooses between results folders that have the same student. If the version history (`Lineage`)
+//! shows that only one folder has changed something, that folder wins. Any other disagreement stops
+//! the merge.
 
 use std::collections::BTreeSet;
 use std::fs;
@@ -13,7 +14,7 @@ use crate::students::intake::shown;
 
 pub(super) type Candidate<'a> = (&'a Source, &'a Line);
 
-/// The differences between the folders. Each shows both values.
+/// Collects the differences between the folders, as messages that show both values.
 #[derive(Default)]
 pub(super) struct Differences {
     settled: Vec<String>,
@@ -87,12 +88,15 @@ impl Differences {
         merged
     }
 
-    /// The next grading would apply the roster that counts, and take back what only another one says.
+    /// Chooses the folder whose roster counts. It is a conflict if the instructor has added
+    /// different cells to another current roster, because the next grading would silently revert
+    /// them.
     pub(super) fn roster<'a>(&mut self, sources: &[&'a Source]) -> Option<&'a Source> {
         let with_roster = sources.iter().copied().filter(|it| it.roster.is_some());
         let mut open = latest(latest(with_roster, Part::AddedColumns), Part::File(ROSTER));
         open.sort_by_cached_key(|it| Exports::read(&it.folder.join(EXPORTS)).ok()?.time());
-        // Nothing is graded in the copy of a term.
+        // Prefer any other folder to a term's copy of a deadline, because nobody grades in that
+        // copy.
         if 1 < open.len() {
             open.retain(|source| source.role != Role::Copy);
         }
@@ -111,7 +115,7 @@ impl Differences {
         Some(chosen)
     }
 
-    /// Returns the notes about the differences that are settled.
+    /// Fails if there are conflicts. Otherwise returns the notes about the resolved differences.
     pub(super) fn end(self) -> Result<Vec<String>, GradeError> {
         GradeError::if_conflicts(
             "the folders disagree, and none of them is the later one",
@@ -133,7 +137,7 @@ fn agree(one: &Report, other: &Report) -> bool {
     facts(one) == facts(other)
 }
 
-/// Whether results yield to `other` although no lineage says so.
+/// Whether `other` replaces these results although the version history does not order the two.
 fn gives_way((source, line): Candidate<'_>, other: &Line) -> bool {
     if line.report.status.is_absent() || other.report.status.is_absent() {
         return line.report.status.is_absent();

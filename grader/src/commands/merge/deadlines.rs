@@ -1,7 +1,8 @@
-//! The deadlines of a term, and the tables that give each student one line for all of them.
+//! The deadlines of an academic term, and the tables that give each student one line for all of
+//! them.
 //!
-//! The folder of a term has the results of each deadline in `deadlines/PARTS`. Everything else in it
-//! follows from these.
+//! The folder of a term has a copy of each deadline's results in `deadlines/PARTS`. Everything else
+//! in it is derived from these copies.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
@@ -23,11 +24,11 @@ use crate::support::files::names_in;
 use crate::support::print::some_of;
 use crate::support::text::{folded, letters};
 
-/// The names of the deadlines, in the order in which they were merged.
+/// The file that lists the names of the deadlines, in the order in which they were merged.
 pub(super) const ORDER: &str = ".order";
 
 pub(crate) struct Deadline {
-    /// Its parts: `2D-2X`.
+    /// The deadline's name, which consists of its parts: `2D-2X`.
     pub(crate) name: String,
     /// Its name in the term before this merge.
     pub(super) former_name: Option<String>,
@@ -39,11 +40,11 @@ pub(crate) struct Term {
     pub(crate) deadlines: Vec<Deadline>,
 }
 
-/// By the place of a deadline and the name of a part.
+/// The headings of repeated parts, by the index of the deadline and the name of the part.
 type Headings<'a> = BTreeMap<(usize, &'a str), String>;
 
 pub(crate) struct Joined {
-    /// One for each student.
+    /// One report for each student.
     pub(crate) reports: Vec<Report>,
     pub(crate) notes: Vec<String>,
 }
@@ -62,7 +63,7 @@ pub(super) fn name_of(copy: &Path) -> String {
 }
 
 impl Deadline {
-    /// Its column in a gradebook that has all assignments of the course.
+    /// The deadline's column, if its roster is a gradebook with all assignments of the course.
     pub(crate) fn column(&self) -> Option<&GradeColumn> {
         let roster = self.shares.roster.as_ref().filter(|it| it.layout.is_of_course)?;
         if let Ok(heading) = fs::read_to_string(self.shares.file(COLUMN)) {
@@ -73,7 +74,7 @@ impl Deadline {
         gradebook::column(roster, None, &parts, &reports, &Offers::default()).ok()
     }
 
-    /// With the decisions of its own folder.
+    /// The students' reports, with the decisions of the deadline's own folder applied.
     pub(crate) fn reports(&self) -> Vec<Report> {
         let mut reports = self.shares.reports();
         reports.iter_mut().for_each(|report| report.deadline.clone_from(&self.name));
@@ -97,7 +98,8 @@ impl Term {
         Ok((!all.is_empty()).then_some(Term { deadlines: all }))
     }
 
-    /// Applies the decisions of the term about its deadlines, but not those about the total.
+    /// Joins the deadlines into one report for each student. Applies the term's decisions about
+    /// single deadlines, but not those about the total.
     pub(crate) fn join(&self, decisions: &mut Decisions) -> Joined {
         let headings = self.repeated_parts();
         // For each student, the report of each deadline so far.
@@ -161,8 +163,8 @@ impl Term {
         Joined { reports, notes }
     }
 
-    /// A deadline with a column of its own counts in full, because the learning platform adds the columns.
-    /// So a part that it repeats gets a heading of its own.
+    /// Gives a part its own heading if a deadline with another gradebook column repeats it. Both
+    /// deadlines then count in full, because the learning platform adds up the columns.
     fn repeated_parts(&self) -> Headings<'_> {
         let columns: Vec<_> = self
             .deadlines

@@ -1,5 +1,5 @@
-//! Combines results: the stress runs of several machines, the shares of a class, or the deadlines of
-//! a term.
+//! Combines results: the stress runs of several machines, the shares of a class that were graded
+//! separately, or the deadlines of an academic term.
 
 mod copies;
 pub(crate) mod deadlines;

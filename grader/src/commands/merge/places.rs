@@ -1,4 +1,5 @@
-//! Sorts folders into the deadlines of a term. A deadline that the term has keeps its place.
+//! Assigns results folders to the deadlines of an academic term. A deadline that the term already
+//! has keeps its position.
 
 use std::collections::BTreeSet;
 
@@ -13,11 +14,11 @@ use crate::students::intake::{FreeNames, folder_name};
 #[derive(Default)]
 struct Place {
     named: Vec<Source>,
-    /// The term's copy of it.
+    /// The copy of this deadline that the term has from an earlier merge.
     copy: Option<Source>,
 }
 
-/// The signs that a folder takes the place of a copy. An earlier one outranks a later one.
+/// The criteria for whether a new folder replaces the term's copy of a deadline, strongest first.
 const SIGNS: [fn(&Source, &Source) -> bool; 4] = [
     |copy, new| copy.tests == new.tests && copy.lineage.is_related(&new.lineage),
     |copy, new| copy.lineage.is_related(&new.lineage) && !copy.tests.is_disjoint(&new.tests),
@@ -30,7 +31,7 @@ const SIGNS: [fn(&Source, &Source) -> bool; 4] = [
     },
 ];
 
-/// The folders of each deadline, in the order of the command line.
+/// Groups the folders by deadline, in the order of the command line.
 pub(super) fn by_deadline(named: Vec<Source>) -> Vec<Vec<Source>> {
     let mut groups: Vec<Vec<Source>> = Vec::new();
     for source in named {
@@ -111,7 +112,8 @@ impl Place {
     }
 }
 
-/// A deadline that was graded again in a new folder must not lose its decisions.
+/// Fails if the `new` folders lack a decision that the term's `copy` has. A deadline that was
+/// graded again in a new folder must not lose its decisions.
 fn check_decisions(copy: &Source, new: &[Source]) -> Result<(), GradeError> {
     let mut lost = Vec::new();
     for subject in copy.decisions.subjects() {
@@ -137,7 +139,8 @@ fn parts(source: &Source) -> BTreeSet<&str> {
     source.tests.iter().map(|test| part_of(test)).collect()
 }
 
-/// Whether `new` is a deadline of its own: with new uploads, and with another secret or column.
+/// Whether `new` is a second chance at the deadline `first`, and so a deadline of its own. It must
+/// have new uploads, and another secret or gradebook column.
 fn is_second_chance(first: &Source, new: &Source) -> bool {
     let is_share = first.graded().chain(new.graded()).any(|line| line.head.shard.is_some());
     let secrets = |source: &Source| {

@@ -22,18 +22,18 @@ pub(crate) struct Shares {
     lines: Vec<Line>,
     pub(super) decisions: Decisions,
     pub(crate) roster: Option<Roster>,
-    /// The differences between the folders.
+    /// Messages about the resolved differences between the folders.
     notes: Vec<String>,
     lineage: Lineage,
-    /// The folders. The one whose roster counts is first.
+    /// The merged folders. The one whose roster counts is first.
     folders: Vec<PathBuf>,
     settings: PathBuf,
-    /// The [`SCALE`] that counts. It may not exist.
+    /// The path of the [`SCALE`] file that counts. The file may not exist.
     pub(crate) scale: PathBuf,
 }
 
 impl Shares {
-    /// A single folder has nothing to compare.
+    /// Takes the results of a single folder, for which there is nothing to compare.
     pub(super) fn of_one(Source { folder, lines, decisions, lineage, roster, .. }: Source) -> Self {
         Shares {
             settings: folder.join(SETTINGS),
@@ -51,7 +51,7 @@ impl Shares {
         let mut differences = Differences::default();
         let mut chosen: Vec<Candidate<'_>> =
             by_student(sources)?.iter().filter_map(|all| differences.line(all)).collect();
-        // A student who has left the folder of a deadline leaves its copy too.
+        // A student who was removed from a deadline's folder is also removed from the term's copy.
         chosen.retain(|(source, Line { report, .. })| {
             let has_left = |it: &Source| {
                 it.role == Role::Named
@@ -63,7 +63,7 @@ impl Shares {
             source.role != Role::Copy || !sources.iter().any(has_left)
         });
         chosen.sort_by_key(|(_, line)| &line.report.submission);
-        // Shares that were graded again from the start replace the roster of their earlier merge.
+        // Ignore the roster of an earlier merge if all its shares were graded again in new folders.
         let counts = |source: &&Source| {
             source.role == Role::Named
                 || chosen.iter().any(|(it, _)| std::ptr::eq(*it, *source))
@@ -95,7 +95,7 @@ impl Shares {
             source.roster.as_ref().map(|roster| &roster.bytes)
                 != roster.as_ref().map(|roster| &roster.bytes)
         });
-        // The copy in a term only repeats what its deadline had at the last merge.
+        // Prefer any other folder to a term's copy, which only has the setting from the last merge.
         let with_scale = sources.iter().filter(|it| it.folder.join(SCALE).exists());
         let scale = with_scale
             .min_by_key(|source| source.role == Role::Copy)
@@ -125,12 +125,12 @@ impl Shares {
         }
     }
 
-    /// With the decisions.
+    /// The students' reports, with the decisions applied.
     pub(crate) fn reports(&self) -> Vec<Report> {
         self.computed().map(|it| it.clone().decided(&self.decisions.about(&it.subject()))).collect()
     }
 
-    /// Without the decisions.
+    /// The students' reports, without the decisions.
     pub(super) fn computed(&self) -> impl Iterator<Item = &Report> {
         self.lines.iter().map(|line| &line.report)
     }
@@ -140,7 +140,7 @@ impl Shares {
         self.lines.iter().map(|line| (&line.report.submission, &line.folder))
     }
 
-    /// The first file with this name in the folders. It may not exist.
+    /// The path of the first file with this name in the folders. Empty if none of them has it.
     pub(crate) fn file(&self, name: &str) -> PathBuf {
         self.folders
             .iter()
@@ -177,7 +177,7 @@ impl Shares {
     }
 }
 
-/// The lines of each student, who may have another name in another folder.
+/// Groups the results by student. A student with an ID may have another name in another folder.
 fn by_student(sources: &[Source]) -> Result<Vec<Vec<Candidate<'_>>>, GradeError> {
     let mut students = BTreeMap::<&String, Vec<Candidate<'_>>>::new();
     let mut names = BTreeMap::new();
@@ -216,7 +216,8 @@ fn check_names(line: &Line, other: &Line) -> Result<(), GradeError> {
     Ok(())
 }
 
-/// The folders must be graded alike. The lines of one folder may differ, and then the tables say so.
+/// Checks that the folders were graded with the same settings. The results within one folder may
+/// differ, and then the tables say so.
 fn check_settings(sources: &[Source], chosen: &[Candidate<'_>]) -> Result<(), GradeError> {
     let mut earlier: Vec<&Line> = Vec::new();
     for source in sources {

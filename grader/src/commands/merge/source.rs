@@ -22,15 +22,15 @@ pub(super) struct Source {
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Role {
-    /// The command line names it.
+    /// The command line names the folder as an input.
     Named,
-    /// The merge writes it.
+    /// The folder is the merge's output.
     Out,
-    /// A term has this copy of a deadline from an earlier merge.
+    /// The folder is a term's copy of a deadline, from an earlier merge.
     Copy,
 }
 
-/// The results of one student, without a decision.
+/// The results of one student, before any decision is applied.
 #[derive(Clone)]
 pub(super) struct Line {
     pub(super) folder: PathBuf,
@@ -49,7 +49,7 @@ impl Role {
 }
 
 impl Source {
-    /// The folder of one deadline.
+    /// Reads the results folder of one deadline.
     pub(super) fn read(folder: &Path, role: Role) -> Result<Self, GradeError> {
         let reports = results::reports(folder)?;
         let mut decisions = role.decisions(folder)?;
@@ -96,7 +96,7 @@ impl Source {
     }
 }
 
-/// The sources whose version of a part no other one has changed since.
+/// The sources whose version of `part` no other source supersedes.
 pub(super) fn latest<'a>(
     sources: impl IntoIterator<Item = &'a Source>,
     part: Part<'_>,

@@ -28,7 +28,7 @@ pub(super) fn merge_stress_runs(args: &MergeArgs) -> Result<u8, GradeError> {
         }
     }
     let Some((_, head)) = first else { return Ok(exit_code::NOTHING_SELECTED) };
-    // In the order of the battery, as far as the points file names the tests; otherwise by name.
+    // Sort the tests as in the points file. Those that it does not name come first, by name.
     let mut tests: Vec<String> = all.test_names().map(str::to_owned).collect();
     if let Ok(grading) = Grading::of_project(&args.place.workspace) {
         let names: Vec<String> = grading.test_names().collect();

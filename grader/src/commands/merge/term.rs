@@ -1,4 +1,4 @@
-//! Merges gradings: the shares or copies of one deadline, or the deadlines of a term.
+//! Merges gradings: the shares or copies of one deadline, or the deadlines of an academic term.
 
 use std::path::Path;
 
@@ -24,7 +24,7 @@ use crate::support::print::{self, remark};
 /// The folders that the command line names.
 struct Named {
     deadlines: Vec<Vec<Source>>,
-    /// These have only the decisions of a term.
+    /// The folders of terms. These sources hold only the decisions; the results are in `deadlines`.
     terms: Vec<Source>,
 }
 
@@ -80,7 +80,7 @@ fn read(args: &MergeArgs) -> Result<Named, GradeError> {
     Ok(Named { deadlines: places::by_deadline(sources), terms })
 }
 
-/// The folder of a term, or one without results.
+/// Reads only the decisions of `folder`, which is the folder of a term or has no results.
 fn decisions_in(folder: &Path, role: Role) -> Result<Source, GradeError> {
     let mut decisions = role.decisions(folder)?;
     if !decisions.subjects().is_empty()
@@ -146,7 +146,8 @@ fn merge_into(ledger: &mut Transaction, args: &MergeArgs) -> Result<Vec<Report>,
     if let Some(path) = &args.roster {
         let mut roster = Roster::read(path)?;
         outcome.export = Some(roster.fingerprint());
-        // A late student is graded with this roster, and must not lose the days late.
+        // Keep the columns that the instructor added to the old roster. A later grading uses this
+        // roster, and must not lose the days late.
         if let (false, Ok(Some(kept))) = (is_term, Roster::kept_at(&ledger.path(ROSTER))) {
             (roster, _) = roster.with_columns_of(&kept)?;
         }
@@ -211,7 +212,7 @@ fn copy_shares(
     before.iter().try_for_each(|report| ledger.remove(&report.submission))?;
     shares.folders().try_for_each(|(name, folder)| ledger.copy_in(folder, name))?;
     for (name, bytes) in shares.records()? {
-        // The merged folder goes on with its own gradebook.
+        // The output folder keeps its own gradebook files, if it has them.
         if !([COLUMN, SCALE, OFFERS, OVERWRITTEN].contains(&name) && ledger.path(name).exists()) {
             ledger.write(name, &bytes)?;
         }

@@ -25,7 +25,7 @@ use crate::students::intake::Sources;
 use crate::support::interrupt::interrupted;
 use crate::support::print::say;
 
-/// With more seeds, a mutant's runs take longer than optimising its code.
+/// With more seeds than this, optimising a mutant's code saves more time than it takes.
 const FEW_SEEDS_MAX: u32 = 30;
 
 /// Everything that the mutants of one command share.
@@ -60,8 +60,9 @@ impl Bench<'_> {
         Ok(sources)
     }
 
-    /// Tests `candidate`, whose code is `sources`. A build takes longer than most hunts. So the
-    /// `likely` tests come first, and get a battery with only their crates.
+    /// Tests `candidate`, whose code is `sources`. The build usually takes longer than the runs up
+    /// to a catch. So the tests that are `likely` to catch it run first, on a battery with only the
+    /// crates that they need.
     pub(super) fn measure(
         &self,
         candidate: &Candidate<'_>,
@@ -113,7 +114,8 @@ impl Bench<'_> {
         Ok(row)
     }
 
-    /// A battery with only the crates that `tests` run, or else the messages of the compiler.
+    /// Builds a battery with only the crates that `tests` run. The inner error is the compiler's
+    /// output.
     pub(super) fn build(
         &self,
         sources: &Sources,
@@ -148,7 +150,7 @@ impl Bench<'_> {
     }
 }
 
-/// The optimisation that saves more time in the runs than it takes.
+/// Chooses the optimisation level for the mutants. Optimising only pays off with many runs.
 pub(super) fn optimisation(options: &MutantsArgs) -> Optimisation {
     let has_many_runs =
         options.variants || (!options.witnesses && FEW_SEEDS_MAX < options.seeds.get());

@@ -1,4 +1,4 @@
-//! The mutants, or the variants, that the words on the command line select.
+//! Selects the mutants or variants that the command line names.
 
 use std::collections::BTreeMap;
 use std::path::Path;
@@ -17,14 +17,15 @@ use crate::students::intake::Sources;
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Candidate<'a> {
     pub(crate) name: &'a str,
-    /// The way to break a rule; empty for a variant.
+    /// The ID of the bug in the catalogue, such as `E5b`. `None` if the candidate has none, like a
+    /// variant.
     pub(crate) of: Option<&'a str>,
     /// The mutant's bug, or the design of the variant.
     pub(crate) what: &'a str,
     /// The rules that a message about this mutant may name.
     pub(crate) rules: Vec<&'a str>,
     pub(crate) first: &'a [String],
-    /// The tests that may fail the variant although it is correct.
+    /// The tests that the variant may fail although it is correct.
     pub(crate) exempt: Vec<&'a str>,
     /// Whether the variant may have the minor failures of one rule.
     pub(crate) has_minor_habit: bool,
@@ -53,7 +54,8 @@ impl Candidate<'_> {
         self.base.with(self.changes, workspace).map_err(|source| self.does_not_fit(source))
     }
 
-    /// Whether `test` runs any of the changed code. Lab 5 would fail each Raft that is made from the plain one.
+    /// Whether `test` runs any of the changed code. The tests of lab 5 are skipped for a candidate
+    /// that is based on the plain reference, because it would always fail them.
     pub(crate) fn concerns(&self, test: &str) -> bool {
         match self.base {
             BaseSolution::Extended | BaseSolution::Joint
@@ -70,8 +72,8 @@ impl Candidate<'_> {
         crates.any(|krate| test_crates::can_run(test, krate))
     }
 
-    /// Whether this run caught the bug. A panic counts only if it is the bug itself, and
-    /// a test that may fail a variant never counts.
+    /// Whether this run caught the bug. A panic counts only if it is the bug itself, and a failure
+    /// that the variant is allowed to have never counts.
     pub(crate) fn is_caught_by(&self, run: &RunReport) -> bool {
         let is_exempt = self.exempt.contains(&run.test.as_str())
             || self.has_minor_habit && run.minor().is_some();
@@ -80,7 +82,7 @@ impl Candidate<'_> {
 }
 
 impl MutantsArgs {
-    /// The mutants or variants of the catalogue that the words select.
+    /// The mutants or variants that the command-line arguments select.
     pub(crate) fn select<'a>(
         &self,
         catalogue: &'a Catalogue,
@@ -161,7 +163,8 @@ fn variants(catalogue: &Catalogue) -> Vec<Candidate<'_>> {
     candidates.collect()
 }
 
-/// Nobody knows which rule such a mutant breaks, or whether its bug is a panic.
+/// The candidate for a generated mutant. It has no rules, and a panic counts as a catch, because
+/// its bug is not known.
 fn of_generated(mutant: &Generated) -> Candidate<'_> {
     Candidate {
         name: &mutant.name,

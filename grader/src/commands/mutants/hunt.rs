@@ -13,14 +13,15 @@ use crate::run::report::RunReport;
 use crate::run::runner::{Purpose, Runner};
 use crate::run::verdict::Verdict;
 
-/// The runs of one mutant. They come in rounds: a round is a grading, or else a single seed.
+/// The search for a run that catches one mutant. The runs are grouped in rounds. With `--gradings`,
+/// a round is one simulated grading, and otherwise a single seed.
 pub(super) struct Hunt<'a> {
     candidate: &'a Candidate<'a>,
     options: &'a MutantsArgs,
     grading: &'a Grading,
     round_count: u64,
     seeds_per_round: u64,
-    /// The rounds that a catch has ended.
+    /// The rounds that are over because the mutant was caught.
     ended: BTreeSet<u64>,
     pub(super) results: Vec<RunReport>,
 }
@@ -42,8 +43,9 @@ impl<'a> Hunt<'a> {
         Hunt { candidate, options, grading, round_count, seeds_per_round, ended, results }
     }
 
-    /// Those of `all` tests that the flags select and that run any of the changed code, in two lists.
-    /// The first has the `likely` ones, if a catch by them saves the others.
+    /// Selects from `all` the tests that match the flags and run changed code, and splits them into
+    /// two batches. The first has the `likely` tests, but only if a catch makes the others
+    /// unnecessary.
     pub(super) fn split<'t>(&self, all: &'t [String], likely: &[String]) -> [Vec<&'t str>; 2] {
         let names = &self.options.tests;
         let is_selected =
@@ -84,7 +86,8 @@ impl<'a> Hunt<'a> {
         let purpose = if only_harm { Purpose::Harm } else { Purpose::Verdict };
         let round = number / self.seeds_per_round;
         let seed = first_seed.wrapping_add(number);
-        // Whether a classic test has caught it with this seed, and whether a targeted one has.
+        // Whether a classic test has caught the mutant with this seed, and whether a targeted one
+        // has.
         let mut by_classic = false;
         let mut by_aimed = false;
         for (test, catches) in tests {
@@ -111,7 +114,7 @@ impl<'a> Hunt<'a> {
         Some(())
     }
 
-    /// The points that each round has lost so far.
+    /// The smallest number of points that any round has lost so far.
     pub(super) fn smallest_loss(&self) -> Option<f64> {
         (0..self.round_count).map(|round| self.loss(round)).reduce(f64::min)
     }
@@ -132,8 +135,8 @@ impl<'a> Hunt<'a> {
         f64::from(score.points_max) - score.points
     }
 
-    /// The seeds of `test` in one round. If a grading runs its part less often than the others, so
-    /// does a round.
+    /// The number of seeds for `test` in one round. It is scaled by the runs that the points file
+    /// gives the test's part, relative to the default.
     fn seed_count(&self, test: &str) -> u64 {
         let [own, usual] = [self.grading.runs_of(test), self.grading.file.runs]
             .map(|runs| u64::from(runs.of(self.options.clock).get()));

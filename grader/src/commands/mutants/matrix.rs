@@ -16,11 +16,10 @@ use crate::run::report::RunReport;
 use crate::run::verdict::Verdict;
 use crate::support::print::say;
 
-/// A single seed of all parts should catch this share of the mutants; each of them in half of the
-/// seeds.
+/// The target for the percentage of mutants that are caught with at least half of the seeds.
 const AT_ONCE_PERCENT: u32 = 80;
-/// For this share of the mutants, the headline or the first guess should name the mutant's
-/// own rule.
+/// The target for the percentage of mutants whose own rule is named by the failure's headline, or
+/// by its first guess.
 const OWN_PERCENT: u32 = 95;
 /// The report about a mutant should have at most this many causes, on average.
 const CAUSES_MAX: f64 = 1.5;
@@ -57,22 +56,22 @@ pub(crate) struct Row {
     /// The reason why a generated mutant may pass.
     harmless: Option<String>,
     seeds: u32,
-    /// The seeds with a catch. Failures in `may_fail` tests do not count.
+    /// The number of seeds with a catch. Failures that a variant is allowed to have do not count.
     caught: u32,
-    /// The seeds with a panic and without a catch.
+    /// The number of seeds with a panic and without a catch.
     panicked: u32,
     undecided: u32,
     catches: u32,
-    /// The catches whose headline names a rule that the mutant keeps.
+    /// The catches whose headline names a rule that the mutant does not break.
     accused: u32,
-    /// The catches that name a right rule first: in the headline, or else as the first guess.
+    /// The catches that name one of `rules` first: in the headline, or else as the first guess.
     named: u32,
     /// The catches whose headline, or the first guess, names the mutant's own rule: the first
     /// of `rules`.
     own: u32,
     /// The number of causes that a report of its failures has. Only `--until over` gives all of them.
     causes: usize,
-    /// Whether the first of these causes names the mutant's own rule in that way.
+    /// Whether the headline or the first guess of the first cause names the mutant's own rule.
     own_cause: bool,
     tests: BTreeMap<String, Count>,
     /// The message of the compiler, if it refused the sources.
@@ -80,7 +79,7 @@ pub(crate) struct Row {
     /// The headlines, the most frequent first, each with an example of the whole text.
     messages: Vec<Message>,
     build_s: f64,
-    /// With `--min-loss`: the points that it loses, even if all runs that are left pass.
+    /// With `--min-loss`: the points that the mutant loses even if all remaining runs pass.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(super) points_lost: Option<f64>,
 }
@@ -159,7 +158,8 @@ impl Row {
         Row { does_not_compile: Some(output), ..Row::new(candidate, Duration::ZERO, &[]) }
     }
 
-    /// Whether the machine has had no part in it, so that another measurement gives the same row.
+    /// Whether the mutant compiled and no run was undecided, so that another measurement would give
+    /// the same row.
     pub(super) fn is_decided(&self) -> bool {
         self.undecided == 0 && self.does_not_compile.is_none()
     }
@@ -253,7 +253,7 @@ impl Matrix {
         self.rows.push(row);
     }
 
-    /// Sorts the rows, and prints how many reach each bar.
+    /// Sorts the rows, and prints how many meet each target.
     pub(crate) fn finish(&mut self, interrupted: bool) {
         self.interrupted = interrupted;
         // `E2a` comes before `E10a`.
@@ -296,7 +296,7 @@ impl Matrix {
         }
     }
 
-    /// Prints what has become of the generated mutants.
+    /// Prints how many generated mutants compiled, were caught, and survived.
     fn print_counts(&self) {
         let built: Vec<_> = self.rows.iter().filter(|row| row.does_not_compile.is_none()).collect();
         let (caught, survivors): (Vec<&Row>, Vec<&Row>) =
@@ -310,9 +310,9 @@ impl Matrix {
         unexplained.iter().for_each(|row| say!("    {:22} {}", row.name, row.what));
     }
 
-    /// Prints how many rows reach a bar, and names those that do not.
+    /// Prints how many rows meet a target, and names those that do not.
     fn print_bar(&self, what: &str, reaches: &dyn Fn(&Row) -> bool) {
-        // No check is needed for a bug that is a panic.
+        // Skip the mutants whose bug is a panic, because no check has to detect them.
         let rows: Vec<&Row> = self.rows.iter().filter(|row| !row.panics).collect();
         if rows.is_empty() {
             return;

@@ -2,9 +2,8 @@
 //! and runs the battery for each.
 //!
 //! The grader builds a mutant like a submission, but without the reference's own assertions
-//! (`lab_mutants::without_assertions`): the battery should find the bug, and not the program
-//! that has it. If the mutant itself panics, the matrix counts that in a column of its own, and not
-//! as a catch.
+//! (`lab_mutants::without_assertions`), because the battery itself must find the bug. If the mutant
+//! panics, the matrix counts that in a column of its own, and not as a catch.
 
 mod bench;
 mod candidate;
@@ -92,7 +91,7 @@ pub(crate) fn run(options: &MutantsArgs) -> Result<u8, GradeError> {
             Some(folder) => resume::kept_or_measured(&bench, candidate, &sources, folder),
             None => bench.measure(candidate, &sources, candidate.first),
         });
-        // Ctrl-C also stops a build. The matrix so far is printed all the same.
+        // Ctrl-C also makes a build fail. Ignore that error, so that the matrix so far is printed.
         (row.is_ok() || !interrupted()).then_some(row)
     };
     let mut trouble = None;

@@ -1,4 +1,5 @@
-//! The report that a student would get for a mutant, as data. `xtask/python` checks what it says.
+//! Writes the report that a student would get for a mutant, as JSON. The scripts in `xtask/python`
+//! check its claims.
 
 use std::fs;
 use std::path::Path;

@@ -24,8 +24,8 @@ struct Kept {
     row: Row,
 }
 
-/// The row of `candidate` in `folder`, if nothing has changed since. Otherwise a new one, whose first
-/// tests are those that caught it last.
+/// Returns the cached row of `candidate` in `folder`, if none of its inputs has changed. Otherwise
+/// measures it again, and starts with the tests that caught it last time.
 pub(super) fn kept_or_measured(
     bench: &Bench<'_>,
     candidate: &Candidate<'_>,

@@ -1,5 +1,8 @@
-//! Finds the cells of an export that the learning platform can have computed. They are no decisions.
-//! Somebody may have typed the same number, so the instructor sees both readings.
+//! Finds the cells of an export that the learning platform may have computed itself, for example by
+//! rounding. Such a cell does not become a decision. But somebody may have typed the same number,
+//! so the instructor is shown both interpretations.
+//!
+//! An *offer* is a grade that the grader has written into a gradebook for import.
 
 use std::collections::BTreeSet;
 
@@ -12,7 +15,7 @@ use crate::students::lms::AboveMaximum;
 use crate::support::print::some_of;
 use crate::support::text::decimal;
 
-/// How the learning platform can have computed a cell, and from which of our grades.
+/// How the learning platform may have computed a cell, and from which of our grades.
 pub(super) enum Computed {
     ZeroForMissingWork,
     Rounded(String),
@@ -41,7 +44,8 @@ impl Computed {
 }
 
 impl Draft<'_> {
-    /// `None` if the cell is simply one of our grades, or if only a person can have entered it.
+    /// Finds out how the platform may have computed `cell`. `None` if the cell is simply one of our
+    /// grades, or if only a person can have entered it.
     pub(super) fn computed(
         &self,
         target: Target<'_>,
@@ -72,7 +76,8 @@ impl Draft<'_> {
             }
         }
         if offers.is_empty() {
-            // The import may have come from another folder.
+            // This folder has offered no grade, but another folder may have. Assume that it was the
+            // current one.
             offers.extend(target.grade(&self.decided(report)));
         }
         let computed = from_offers(target, report, cell, &offers)?;
@@ -83,8 +88,11 @@ impl Draft<'_> {
         Some(computed)
     }
 
-    /// Any higher offer fits a deduction. But if a deducted cell has changed, the offer behind its
-    /// last value is no longer the likely source.
+    /// The offers that came after the one from which the cell's previous value was deducted. Empty
+    /// unless a deducted cell has changed.
+    ///
+    /// A late deduction could explain the cell from any higher offer. But if the cell has changed,
+    /// one of these later offers is the likely source.
     fn offers_since_last_cell(&self, key: &str, id: &str, cell: &ExportedCell) -> &[String] {
         let books = &self.books;
         let offers = self.books.offers.of(key, id);
@@ -101,7 +109,8 @@ impl Draft<'_> {
         &[]
     }
 
-    /// Notes the cell for the gradebook. Returns its two readings, if they give different grades.
+    /// Records that the platform has computed `cell`. Returns a message with both interpretations,
+    /// computed and entered by hand, if they give different grades.
     pub(super) fn accept(
         &mut self,
         target: Target<'_>,
@@ -116,7 +125,8 @@ impl Draft<'_> {
         }
         let decided = self.decided(report);
         let ours = target.grade(&decided)?;
-        // If our grade has changed and come back, the platform may have the one in between.
+        // If our grade has changed and then changed back, the platform may hold the grade in
+        // between.
         let has_come_back = self.books.all_offers().any(|offers| {
             offers
                 .of(key, id)
@@ -138,7 +148,7 @@ impl Draft<'_> {
         let name = &report.submission;
         let text = shown(&cell.text);
         let heading = target.column.shown();
-        // The gradebook of a term may have only the total.
+        // The gradebook of a term may have only the total, so say nothing about its import.
         let import = if !report.deadline.is_empty() {
             ""
         } else if is_left_alone {
@@ -169,7 +179,8 @@ impl Draft<'_> {
         Some(lines)
     }
 
-    /// Names the students who do not have the assignment, unless a decision says what that means.
+    /// Warns about students to whom the platform has not assigned this work, unless a decision
+    /// excuses or drops them.
     pub(super) fn tell_not_assigned(
         &mut self,
         ids: &BTreeSet<&String>,
@@ -193,13 +204,14 @@ impl Draft<'_> {
     }
 }
 
-/// Whether the cell has this grade, as far as the learning platform can show it.
+/// Whether `cell` shows `grade`, exactly or after the learning platform has rounded or capped it.
 pub(super) fn shows(target: Target<'_>, report: &Report, cell: &ExportedCell, grade: &str) -> bool {
     let computed = from_offers(target, report, cell, &[grade.to_owned()]);
     cell.grade == grade || matches!(computed, Some(Computed::Rounded(_) | Computed::Capped(_)))
 }
 
-/// The earliest offer that fits counts, because a later one may not be imported yet.
+/// Finds the offer from which the platform may have computed `cell`. The earliest one that fits
+/// wins, because a later one may not have been imported yet.
 fn from_offers(
     target: Target<'_>,
     report: &Report,
@@ -220,7 +232,8 @@ fn from_offers(
             return Some(Computed::Rounded(offer));
         }
     }
-    // The learning platform goes by the latest upload, even if an earlier one counts here.
+    // The learning platform judges lateness by the latest upload, even if an earlier one counts
+    // here.
     let can_be_late = report.upload().is_some_and(|it| it.is_late || it.passed_over.is_some());
     let (higher, _) = numbers().find(|(_, points)| exported < *points)?;
     (arithmetic.deducts_for_lateness && can_be_late).then_some(Computed::Deducted(higher))

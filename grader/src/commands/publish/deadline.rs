@@ -1,4 +1,4 @@
-//! The grades and the gradebook in the folder of one deadline.
+//! Writes the grades and the gradebook in the results folder of one deadline.
 
 use std::collections::BTreeMap;
 use std::fs;
@@ -39,7 +39,8 @@ pub(super) fn students(ledger: &Transaction, fresh: Vec<Report>) -> Vec<Report> 
 }
 
 impl Draft<'_> {
-    /// Returns the lines of the tables.
+    /// Applies the decisions, and writes the reports and the gradebook. Returns the reports for the
+    /// tables.
     pub(super) fn finish_deadline(&mut self) -> Result<Vec<Report>, GradeError> {
         let reports = students(self.ledger, std::mem::take(&mut self.outcome.fresh));
         self.decisions.bind(&reports);
@@ -89,7 +90,8 @@ impl Draft<'_> {
     }
 }
 
-/// Releases before 0.4.0 kept no offers. Their gradebook had the points that the folder has.
+/// Reconstructs the offers (the grades written for import) of a folder from a release before 0.4.0,
+/// which did not record them. Its gradebook had the points of the reports in `before`.
 pub(super) fn adopt_old_gradebook(
     ledger: &mut Transaction,
     before: &[Report],

@@ -11,7 +11,7 @@ use crate::students::roster::Roster;
 
 pub(super) struct Draft<'a> {
     pub(super) ledger: &'a mut Transaction,
-    /// The lines that the tables had.
+    /// The students' reports before this command.
     pub(super) before: &'a [Report],
     pub(super) outcome: Outcome,
     pub(super) decisions: Decisions,
@@ -26,7 +26,7 @@ impl Draft<'_> {
         roster: &Roster,
         sheets: Vec<Sheet<'_>>,
     ) -> Result<(), GradeError> {
-        // Only a new export shows which of the earlier corrections the class still needs.
+        // Only a new export shows which of the earlier grade corrections the class still needs.
         let mut class = BTreeSet::new();
         if self.books.is_export_new {
             class.extend(
@@ -42,7 +42,8 @@ impl Draft<'_> {
         Ok(())
     }
 
-    /// `before` and `reports` are the results of a deadline, without decisions.
+    /// Updates the folder's version history, which `merge` compares. `before` and `reports` are the
+    /// old and the new results of a deadline; decisions in them are ignored.
     pub(super) fn write_lineage(
         &mut self,
         before: &[Report],
@@ -51,7 +52,8 @@ impl Draft<'_> {
         let path = self.ledger.path(LINEAGE);
         let mut lineage = Lineage::read(&path)?;
         if !path.exists() && !self.ledger.folder().join(LINEAGE).exists() {
-            // Copies of a folder of an earlier release begin with the same versions.
+            // A folder from an earlier release has no history. Start it from the old results, so
+            // that all copies of that folder begin with the same versions.
             lineage.advance(before, &Decisions::default(), |name| self.ledger.folder().join(name));
         }
         lineage.advance(reports, &self.decisions, |name| self.ledger.path(name));

@@ -1,4 +1,5 @@
-//! Finds edits by hand in the tables that the grader writes. The next command replaces those tables.
+//! Finds manual edits in the tables that the grader writes, because the next command overwrites
+//! them.
 
 use std::collections::BTreeSet;
 use std::fs;
@@ -24,7 +25,8 @@ pub(super) fn keep_tables(ledger: &mut Transaction) -> Result<(), GradeError> {
     TABLES.iter().try_for_each(|name| ledger.copy(&ledger.path(name), &copies.join(name)))
 }
 
-/// A spreadsheet likes to save in its own format, and a shared drive keeps a conflicting copy.
+/// Returns a note for each file that looks like `decisions.csv`, but has no effect. A spreadsheet
+/// may have saved it in another format, or a shared drive may have kept a conflicting copy.
 pub(super) fn stray_decisions(folder: &Path) -> Vec<String> {
     let is_stray = |name: &String| {
         name != DECISIONS && name.starts_with("decisions") && folder.join(name).is_file()
@@ -35,7 +37,7 @@ pub(super) fn stray_decisions(folder: &Path) -> Vec<String> {
         .collect()
 }
 
-/// A sentence for each edited table in the folder with these results.
+/// Returns a message for each table in `folder` that was edited by hand. `reports` are its results.
 pub(crate) fn edits_in(folder: &Path, reports: &[Report]) -> Vec<String> {
     let sentence = |name: &&str| {
         let path = folder.join(name);

@@ -1,4 +1,5 @@
-//! Turns the grades that somebody has entered on the learning platform into decisions.
+//! Turns the grades that somebody has entered on the learning platform into decisions, the rows of
+//! `decisions.csv`.
 
 use std::fs;
 
@@ -12,7 +13,8 @@ use crate::students::intake::shown;
 use crate::students::roster::Roster;
 
 impl Draft<'_> {
-    /// Compares a column of the exports with `reports`, which do not have this folder's decisions yet.
+    /// Compares the exported cells of one column with `reports`, and adopts the grades that were
+    /// entered by hand. This folder's decisions must not be applied to `reports` yet.
     pub(super) fn adopt(
         &mut self,
         roster: &Roster,
@@ -59,7 +61,8 @@ impl Draft<'_> {
         )
     }
 
-    /// Release 0.7.0 adopted "not assigned" as an excuse. That excuse ends with its cell.
+    /// Withdraws an excuse that release 0.7.0 created from a cell "not assigned", once that cell
+    /// has changed.
     fn end_excuse_of_not_assigned(&mut self, target: Target<'_>, report: &Report, id: &str) {
         let books = &self.books;
         let key = &target.column.key;
@@ -79,7 +82,8 @@ impl Draft<'_> {
         }
     }
 
-    /// Whether the student has a grade that did not come from this column. Only a decision replaces an excuse.
+    /// Whether `--overwrite` may replace `cell`: the student must have a grade that did not come
+    /// from this column. Only a decision can replace an excuse.
     fn can_overwrite(&self, target: Target<'_>, report: &Report, cell: &ExportedCell) -> bool {
         let has_row = self.decisions.about(&report.subject()).grade.is_some();
         let is_decided = if has_row {
@@ -116,7 +120,8 @@ impl Draft<'_> {
         !books.is_ours(key, id, &cell.grade) && !is_same(books.other_exports.cell(key, id))
     }
 
-    /// An error shows both values, if the learning platform has never had the decided one.
+    /// Adopts a cell that was entered by hand as a decision. Returns a message with both values if
+    /// it conflicts with a decided grade that no earlier export has shown.
     fn take(
         &mut self,
         target: Target<'_>,
@@ -181,7 +186,8 @@ impl Draft<'_> {
         self.books.exports.set_points(&target.column.key, id, scaled_points(target, grade));
     }
 
-    /// A grade that was entered by hand keeps its cell when the scale changes, so its points change.
+    /// Recomputes the points of a grade that was entered by hand, so that its cell keeps its value
+    /// when the scale changes.
     fn rescale(&mut self, target: Target<'_>, report: &Report, id: &str) {
         let key = &target.column.key;
         if self.was_entered(target, report)
@@ -212,7 +218,8 @@ impl Draft<'_> {
         report.clone().decided(&self.decisions.about(&report.subject()))
     }
 
-    /// If `--column` has named a wrong column before, its grades were no decisions about these results.
+    /// If `--column` switches to another column, withdraws the decisions that were adopted from the
+    /// old one. That column was the wrong one, so its grades were not about these results.
     pub(super) fn leave_earlier_column(&mut self, target: Target<'_>, reports: &[Report]) {
         let folder = self.ledger.folder();
         if self.outcome.names_column

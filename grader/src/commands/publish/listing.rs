@@ -50,8 +50,8 @@ pub(super) fn new_maximum(before: &[Report], reports: &[Report]) -> Option<Strin
     (from != to).then(|| format!("the maximum from {from} to {to} points"))
 }
 
-/// The lines of the last tables that are no longer true: somebody has deleted their results, or an
-/// earlier release has added them up in another way.
+/// Returns a message for each line of the last tables that is no longer true: somebody has deleted
+/// its results, or an earlier release has added them up in another way.
 pub(super) fn outdated_lines(folder: &Path, before: &[Report]) -> Vec<String> {
     let summary = fs::read(folder.join("summary.json")).unwrap_or_default();
     let summary: serde_json::Value = serde_json::from_slice(&summary).unwrap_or_default();

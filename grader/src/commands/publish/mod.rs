@@ -1,5 +1,8 @@
-//! Ends every command that changes a folder of results: writes the tables and the gradebook for the
-//! new results, commits everything, and lists what has changed.
+//! The last step of every command that changes a results folder. It writes the tables and the
+//! gradebook for the new results, commits everything, and lists what has changed.
+//!
+//! An *export* is a gradebook that comes from the learning platform. An *offer* is a grade that the
+//! grader has written for import there. A *decision* is a row of the instructor's `decisions.csv`.
 
 mod computed;
 mod deadline;
@@ -29,7 +32,7 @@ use deadline::{adopt_old_gradebook, students};
 use draft::Draft;
 use listing::{changed_settings, outdated_lines};
 
-/// The lines of the folder's tables, before the command changes anything.
+/// Reads the students' reports with their decisions applied, before the command changes anything.
 pub(crate) fn lines(ledger: &Transaction) -> Result<Vec<Report>, GradeError> {
     let mut decisions = Decisions::applied(ledger.folder())?;
     let reports = match Term::read(&ledger.path(DEADLINES))? {
@@ -39,7 +42,7 @@ pub(crate) fn lines(ledger: &Transaction) -> Result<Vec<Report>, GradeError> {
     Ok(decisions.apply(reports))
 }
 
-/// Notes the column that `--column` names.
+/// Checks and remembers the gradebook column that `--column` names.
 pub(crate) fn name_column(
     ledger: &mut Transaction,
     roster: Option<&Roster>,
@@ -51,10 +54,10 @@ pub(crate) fn name_column(
     ledger.write(COLUMN, column.heading.as_bytes())
 }
 
-/// A command after its commit.
+/// The result of a committed command.
 #[must_use]
 pub(crate) struct Published {
-    /// The lines that the tables have now, and those of dropped students.
+    /// The report of each student in the new tables, and of each dropped student.
     pub(crate) reports: Vec<Report>,
     remarks: Vec<String>,
 }
@@ -119,7 +122,7 @@ pub(crate) fn publish(
         remarks.extend(edits.iter().map(|edit| format!("warning {edit}; the edited table is replaced, and kept in `{}`. Grades that you set \
                  belong in {DECISIONS}", kept.display())));
     }
-    // For a new folder, the table says it all.
+    // A new folder gets no list of changes, because its table shows everything.
     if !before.is_empty() || outcome.reasons.of_all.is_some() {
         remarks.extend(changed.iter().map(|change| format!("changed {change}")));
         let command = installed::command();

@@ -29,7 +29,8 @@ pub(crate) fn remember(
     Ok(())
 }
 
-/// Without the file, a merge would take that of an earlier copy of the folder.
+/// Writes "no" if an undo would remove the scale file. Without the file, a merge would take the
+/// setting from an earlier copy of the folder.
 pub(crate) fn record_undo(ledger: &mut Transaction) -> Result<(), GradeError> {
     if ledger.folder().join(SCALE).exists() && !ledger.path(SCALE).exists() {
         ledger.write(SCALE, b"no\n")?;
@@ -37,7 +38,7 @@ pub(crate) fn record_undo(ledger: &mut Transaction) -> Result<(), GradeError> {
     Ok(())
 }
 
-/// `file` is the [`SCALE`] of a folder.
+/// Whether `--scale` is on. `file` is the [`SCALE`] file of a folder.
 pub(super) fn is_on(file: &Path) -> bool {
     fs::read_to_string(file).is_ok_and(|text| text.trim() == "yes")
 }

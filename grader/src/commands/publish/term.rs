@@ -1,4 +1,4 @@
-//! The grades and the gradebook in the folder of a term.
+//! Writes the grades and the gradebook in the folder of an academic term, which combines deadlines.
 
 use std::collections::BTreeMap;
 use std::fs;
@@ -27,7 +27,8 @@ struct Assignment<'a> {
 type Export<'a> = (&'a Roster, Option<String>);
 
 impl Draft<'_> {
-    /// Returns the lines of the tables.
+    /// Applies the decisions, and writes the reports and the gradebook. Returns the reports for the
+    /// tables.
     pub(super) fn finish_term(&mut self, term: &Term) -> Result<Vec<Report>, GradeError> {
         let named = Roster::kept_at(&self.ledger.path(ROSTER))?;
         let roster = named.as_ref().or(term.last_roster()).filter(|it| it.layout.import.is_some());
@@ -49,7 +50,8 @@ impl Draft<'_> {
         Ok(reports)
     }
 
-    /// Without the decisions about the totals themselves.
+    /// Joins the deadlines into one report for each student. Decisions about the totals are not
+    /// applied yet.
     fn totals(&mut self, term: &Term) -> Result<Vec<Report>, GradeError> {
         term.deadlines.iter().try_for_each(|deadline| self.compare_decisions(deadline))?;
         let Joined { reports, notes } = term.join(&mut self.decisions);
@@ -141,7 +143,8 @@ impl Draft<'_> {
         self.write_gradebook(roster, sheets.collect())
     }
 
-    /// All exports of the course. Adds the records of the deadlines to the books.
+    /// Returns all exports of the course. Also adds the exports and offers that the deadlines have
+    /// recorded to `self.books`.
     fn exports<'a>(
         &mut self,
         term: &'a Term,
@@ -176,7 +179,8 @@ impl Draft<'_> {
         }
     }
 
-    /// A row of the term overrules a deadline, but not a decision that the deadline has got since.
+    /// Compares the term's decisions with those of `deadline`. The term's decision wins, but a
+    /// different decision that the deadline has gained since the last merge is a conflict.
     fn compare_decisions(&mut self, deadline: &Deadline) -> Result<(), GradeError> {
         let mut earlier =
             Decisions::applied(&self.ledger.folder().join(DEADLINES).join(&deadline.name))?;
@@ -224,13 +228,13 @@ impl Draft<'_> {
     }
 }
 
-/// The columns that belong to one set of tests.
+/// Groups the deadlines by gradebook column. Drops a column whose deadlines have different tests.
 fn assignments<'a>(term: &'a Term, roster: &'a Roster) -> Result<Vec<Assignment<'a>>, GradeError> {
     let mut assignments: Vec<Assignment<'a>> = Vec::new();
     for deadline in &term.deadlines {
         let is_on_platform = deadline.shares.roster.as_ref().is_some_and(|it| it.lms == roster.lms);
         let (Some(column), true) = (deadline.column(), is_on_platform) else { continue };
-        // The title or the maximum may have changed since.
+        // The column's title or maximum may have changed since the deadline was graded.
         let column = roster.column_as_before(&column.heading).unwrap_or(column);
         let target = scale::target(roster, column, &deadline.shares.scale)?;
         match assignments.iter_mut().find(|it| it.target.column.key == column.key) {
@@ -254,7 +258,8 @@ fn assignments<'a>(term: &'a Term, roster: &'a Roster) -> Result<Vec<Assignment<
 }
 
 impl Assignment<'_> {
-    /// The folder of a deadline reads and writes its column too, so a term cannot scale it alone.
+    /// Fails if the term has `--scale`, but the deadline writes unscaled points into this column.
+    /// Both folders read and write the column, so they must agree.
     fn check_scaled(&self) -> Result<(), GradeError> {
         let Target { column, scale, .. } = self.target;
         let fits = |report: &Report| column.points_max == Some(f64::from(report.score.points_max));
@@ -274,7 +279,8 @@ impl Assignment<'_> {
         counting(self.deadlines.iter().flat_map(|deadline| deadline.reports()))
     }
 
-    /// The reports that the cells are about. A cell from before a second chance is about the first.
+    /// The reports that the exported cells refer to. A cell that is older than a second chance
+    /// refers to the report of the earlier deadline.
     fn reports_behind(&self, exports: &Exports) -> Result<Vec<Report>, GradeError> {
         let mut reports = self.deadlines[0].reports();
         for deadline in &self.deadlines[1..] {

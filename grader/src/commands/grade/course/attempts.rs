@@ -13,18 +13,18 @@ use crate::support::text::folded;
 
 pub(super) struct Attempts<'a> {
     pub(super) sent: &'a [Sent],
-    /// The earlier results by their names, and their folder.
+    /// The earlier results by student name. `results` is their folder.
     pub(super) graded: &'a BTreeMap<&'a String, &'a Report>,
     pub(super) results: &'a Path,
-    /// The file that the command names alone.
+    /// The file that the command names, if it grades a single submission.
     pub(super) named: Option<&'a Path>,
     pub(super) is_class: bool,
     pub(super) decisions: &'a mut Decisions,
-    /// The changes of these decisions.
+    /// The changes that `choose` has made to `decisions`.
     pub(super) choices: Vec<(Subject, Option<String>)>,
 }
 
-/// A student without a team is a team of one.
+/// The members of a team. A student without a team is a team of one.
 type Team<'a> = [&'a mut Entry];
 
 impl Attempts<'_> {
@@ -109,7 +109,8 @@ impl Attempts<'_> {
         Ok(())
     }
 
-    /// An upload without sources may be a note, or a lab whose archive is damaged.
+    /// Prints a note if the student's own upload has no usable sources, so that `counting` counts.
+    /// That upload may be just a message, but it may also be a damaged archive.
     fn tell_passed_over(&self, entry: &Entry, counting: &Work) {
         if let (Some(own), Some(other)) = (entry.sent(), counting.upload())
             && entry.work.code(self.results).is_none()
@@ -123,7 +124,8 @@ impl Attempts<'_> {
         }
     }
 
-    /// The uploads of partners that have different code. A note has none, so it displaces nothing.
+    /// The competing uploads of a team: one for each distinct version of the code. An upload
+    /// without code, such as a message, does not compete.
     fn rivals(&self, team: &Team<'_>) -> Vec<Work> {
         if team.len() < 2 {
             return Vec::new();
@@ -157,7 +159,8 @@ impl Attempts<'_> {
         rivals
     }
 
-    /// A file that the command names alone becomes a decision, if another one would count otherwise.
+    /// Records the file at `path`, which the command names, as the attempt that counts, if another
+    /// upload would count otherwise. Fails if `decisions.csv` names a different attempt.
     fn follow_command(
         &mut self,
         team: &Team<'_>,
@@ -193,7 +196,8 @@ impl Attempts<'_> {
         Ok(())
     }
 
-    /// Changes no attempt that the instructor has typed into the table.
+    /// Records `file` as the attempt that counts for each member, or withdraws the choice if it is
+    /// `None`. Never changes an attempt that the instructor has typed into `decisions.csv`.
     fn record(&mut self, team: &Team<'_>, file: Option<&String>) {
         for entry in team {
             let decision = self.decision(entry);
@@ -206,7 +210,8 @@ impl Attempts<'_> {
         }
     }
 
-    /// The file of each member, by a decision or else by the roster. The only one counts for all.
+    /// The file that is chosen for each member, by a decision or else by the roster. If only one
+    /// file is chosen in the team, it counts for all members.
     fn attempts(&self, team: &Team<'_>) -> Vec<Option<String>> {
         let mut own: Vec<_> = team.iter().map(|entry| self.decision(entry).attempt).collect();
         if own.iter().all(Option::is_none) {
@@ -216,7 +221,8 @@ impl Attempts<'_> {
         if files.len() == 1 { vec![files.first().copied().cloned(); team.len()] } else { own }
     }
 
-    /// The column `file` may also name only the sender.
+    /// The attempt that the roster's column `file` selects, if any. The column may also just
+    /// identify the sender.
     fn attempt_in_roster(&self, entry: &Entry) -> Option<String> {
         let (file, Work::Sent(sent)) = (&entry.member.as_ref()?.file, &entry.work) else {
             return None;
@@ -251,7 +257,8 @@ fn teams(entries: &mut [Entry]) -> Vec<Vec<&mut Entry>> {
     teams.into_values().chain(singles).collect()
 }
 
-/// A member with an empty cell is as late as the partners with the same upload, if they agree.
+/// Gives a member without a stated lateness that of the partners with the same upload, if they
+/// agree.
 fn share_lateness(team: &mut Team<'_>) {
     let is_stated =
         |entry: &Entry| !matches!(entry.lateness(), Lateness::NotStated | Lateness::NoUpload);

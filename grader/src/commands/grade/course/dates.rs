@@ -1,5 +1,5 @@
-//! Checks that the export describes the uploads in the download. Otherwise one upload would get the
-//! lateness of another.
+//! Checks that the learning platform's export describes the same uploads as the download. Otherwise
+//! one upload would get the lateness of another.
 
 use std::collections::BTreeMap;
 use std::path::Path;
@@ -18,7 +18,8 @@ pub(super) fn check(
     decisions: &Decisions,
     results: &Path,
 ) -> Result<(), GradeError> {
-    // An upload that no row names may be the earlier one of a student who seems to have none.
+    // An upload that matches no roster row may belong to a student who seems to have none. Such a
+    // student's row is then compared with the last upload of the download.
     let has_nameless = entries.iter().any(|it| it.member.is_none() && it.sent().is_some());
     let last =
         if has_nameless { entries.iter().filter_map(|it| it.sent()?.order).max() } else { None };
@@ -30,7 +31,8 @@ pub(super) fn check(
         let is_mailed = entry.work.upload().is_some_and(|it| it.lms == Lms::None);
         let conflict = match entry.member.as_ref().and_then(|member| member.latest.clone()) {
             Some(_) if is_mailed && matches!(entry.work, Work::Kept(_)) => {
-                // An extension applies to the mailed file too, but a later upload does not.
+                // An extension also applies to a mailed file. But a later upload on the platform
+                // must not make that file later.
                 if old.days_late < entry.student.days_late {
                     copy_lateness(entry, &old);
                 }
@@ -49,7 +51,8 @@ pub(super) fn check(
         remark!("note    {}: {conflict}; the decision stays: {decision}", entry.name);
         copy_lateness(entry, &old);
     }
-    // A partner's own row dates a copy of the code, but not a note or other code.
+    // A partner's own row gives the lateness only if the partner has sent the same code. Other
+    // partners get the lateness of the sender.
     let senders = senders(entries);
     for entry in entries.iter_mut().filter(|entry| is_partner(entry) && !entry.has_sent_copy) {
         copy_lateness(entry, &senders[&entry.group()]);
@@ -67,7 +70,7 @@ fn is_sender(entry: &Entry) -> bool {
         == entry.work.upload().map(|upload| &upload.sender)
 }
 
-/// For each upload that the export dates, the student who has sent it.
+/// Maps each upload for which the export has a time or a number to the student who sent it.
 fn senders(entries: &[Entry]) -> BTreeMap<String, Student> {
     let is_dated = |entry: &&Entry| {
         is_sender(entry) && entry.member.as_ref().is_some_and(|it| it.latest.is_some())
@@ -75,7 +78,8 @@ fn senders(entries: &[Entry]) -> BTreeMap<String, Student> {
     entries.iter().filter(is_dated).map(|it| (it.group(), it.student.clone())).collect()
 }
 
-/// The student's row is about another upload, so only `known` can say how late this one is.
+/// Takes the lateness from `known`, because the student's row describes another upload. Clears it
+/// if `known` is about another file too. Days that the instructor has typed stay.
 fn copy_lateness(entry: &mut Entry, known: &Student) {
     if entry.has_typed_days() {
         return;
@@ -113,7 +117,8 @@ fn by_time(
             shown(&time),
             shown(&earlier.time)
         );
-        // A spreadsheet or another language can change the text of a time too.
+        // A spreadsheet or a change of language can also alter the text of a time. So this is a
+        // conflict only if the days late have changed too.
         let old_days = old_days.unwrap_or(0);
         let days = entry.student.days_late.unwrap_or(0);
         if old_days < days || (days < old_days && !entry.has_typed_days()) {

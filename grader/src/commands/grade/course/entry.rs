@@ -10,7 +10,7 @@ use crate::students::student::Student;
 use crate::support::text::letters;
 
 pub(crate) struct Entry {
-    /// The name in results, which is also the name of the folder there.
+    /// The student's name in the tables, which is also the name of the student's folder of results.
     pub(crate) name: String,
     pub(crate) student: Student,
     pub(crate) cells: Vec<Cell>,
@@ -21,16 +21,16 @@ pub(crate) struct Entry {
     pub(crate) is_lateness_decided: bool,
     /// Whether a partner's upload counts, and the student has sent the same code.
     pub(super) has_sent_copy: bool,
-    /// Further folders of results that belong to this student.
+    /// Other folders of results that belong to this student, and that this entry replaces.
     pub(crate) replaces: Vec<String>,
 }
 
 #[derive(Clone)]
 pub(crate) enum Work {
     Sent(Box<Sent>),
-    /// The download does not have the student's latest upload. These results have its sources.
+    /// The download lacks the upload that counts, so its sources come from these earlier results.
     Kept(Box<Report>),
-    /// The status and the message of the student's line.
+    /// There is nothing to grade. Holds the status and the message for the student's report.
     Nothing(Status, String),
 }
 
@@ -67,7 +67,8 @@ impl Work {
 }
 
 impl Entry {
-    /// If the roster has no row for the student, the facts in the `old` results stay.
+    /// Creates an entry from a roster row and the `old` results. Without a row, it keeps the
+    /// student's data from `old`.
     pub(super) fn new(member: Option<&Member>, old: Option<&Report>, work: Work) -> Self {
         let mut student = old.and_then(|old| old.student.clone()).unwrap_or_default();
         student.days_late = old.and_then(Report::days_late);
@@ -125,7 +126,8 @@ impl Entry {
         self.cells.iter().any(|cell| letters(&cell.column) == "dayslate" && !cell.value.is_empty())
     }
 
-    /// Whether the command has an upload of the student. `alone` is the only file that it names.
+    /// Whether the command grades an upload of this student. `alone` is the file that the command
+    /// names, if it names only one.
     pub(super) fn is_sender(&self, alone: Option<&Path>) -> bool {
         alone.map_or(self.sent().is_some(), |path| self.has_sent(path))
     }
@@ -140,13 +142,13 @@ impl Entry {
         if let Work::Sent(sent) = &self.work { Some(&sent.upload) } else { None }
     }
 
-    /// The members of a group have the same key.
+    /// A key that the members of a group share, because they have the same upload.
     pub(crate) fn group(&self) -> String {
         self.student.upload.as_ref().map_or(self.name.clone(), whereabouts)
     }
 }
 
-/// The same text for all members of a group, and for nobody else.
+/// A key that identifies `upload`. It is the same for all members of a group, and for nobody else.
 pub(super) fn whereabouts(upload: &Upload) -> String {
     format!("{} {}", upload.key(), upload.path)
 }

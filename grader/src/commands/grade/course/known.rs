@@ -9,14 +9,14 @@ use crate::students::intake::{FreeNames, Sent, Upload, folder_name, former_folde
 use crate::students::lms::Lms;
 use crate::support::text::{composed, letters};
 
-/// Files with such names, and a number after them, say nothing about their senders.
+/// Generic file names. Even with a short number after it, such a name does not identify a student.
 const COMMON_NAMES: [&str; 8] =
     ["lab", "raft", "raftlab", "submission", "handin", "solution", "src", "code"];
 
 /// The reports in a folder of results, without their runs.
 pub(super) struct Known {
     pub(super) graded: Vec<Report>,
-    /// The lines that only say that a student has sent nothing.
+    /// The reports that only say that a student has sent nothing.
     pub(super) absent: Vec<Report>,
 }
 
@@ -27,7 +27,8 @@ impl Known {
         Known { graded, absent }
     }
 
-    /// Earlier releases stored only a name.
+    /// The upload behind the report at index `at`. Earlier releases stored only a name, so for
+    /// their reports the upload is made up from that name.
     pub(super) fn upload(&self, at: usize) -> Upload {
         let report = &self.graded[at];
         let name = || report.submission.clone();
@@ -43,10 +44,10 @@ impl Known {
         files.filter(|file| known.contains(&folder_name(file))).count()
     }
 
-    /// The upload of each line of results, as a place in `sent`.
+    /// For each graded report, the index of its upload in `sent`, if it is there.
     pub(super) fn uploads_in(&self, sent: &[Sent]) -> Vec<Option<usize>> {
         let lines: Vec<Identity> = self.graded.iter().map(of_line).collect();
-        // Releases that stored only a name gave the second file with one name a number.
+        // Releases that stored only a name appended a number if two files had the same name.
         let mut former_names = FreeNames::except([]);
         let of_upload = |Sent { upload, items, .. }: &Sent| {
             let mut keys = vec![
@@ -75,13 +76,14 @@ fn of_line(report: &Report) -> Identity {
         keys.push(Key::new(Proof::Sender, upload.key()).of_group(&upload.path));
     }
     if is_gone {
-        // `ann.tar.gz` has taken the place of `ann.zip`.
+        // The file may have been replaced by one with another extension: `ann.tar.gz` for
+        // `ann.zip`.
         keys.push(Key::new(Proof::Name, place(upload)).of_group(&upload.path));
     }
     keys.into_iter().collect()
 }
 
-/// The path without its ending. Empty for the files of a learning platform.
+/// The upload's path without its extension. Empty for the files of a learning platform.
 fn place(upload: &Upload) -> String {
     if upload.lms == Lms::None { composed(stem(&upload.path)) } else { String::new() }
 }

@@ -1,5 +1,5 @@
-//! Decides whether a path is a class or one student. A student has the same identity alone as in the
-//! class, so the class around a single submission is listed too.
+//! Decides whether a path is a class or one student. A student must get the same identity when
+//! graded alone as with the class, so the files next to a single submission are listed too.
 
 use std::io;
 use std::path::{Path, PathBuf};
@@ -55,8 +55,8 @@ pub(super) fn locate(path: &Path, known: &Known, reads_names: bool) -> io::Resul
     })
 }
 
-/// Whether `item` can be all that is in the folder `student`. It may be one of several late
-/// submissions there.
+/// Whether `item` can be the whole submission in the folder `student`. Otherwise that folder may
+/// just collect several late submissions.
 fn is_plausible(student: &Path, item: &Item, is_one: bool) -> bool {
     let has_only_it = || {
         let items = Item::all_in(student).unwrap_or_default();

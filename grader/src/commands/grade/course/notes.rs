@@ -63,7 +63,8 @@ pub(super) fn tell(entries: &[Entry], roster: Option<&Roster>, is_one: bool) {
     }
 }
 
-/// Names those of the students outside this grading for whom the roster has other days late.
+/// Warns about students whom this command does not grade, but whose days late have changed in the
+/// roster.
 pub(super) fn tell_waiting(others: &[Entry], graded: &BTreeMap<&String, &Report>) {
     let has_other_days = |it: &&Entry| {
         !it.is_lateness_decided
@@ -82,14 +83,14 @@ fn advice<'a>(nameless: impl Iterator<Item = &'a Upload>) -> BTreeSet<&'static s
     nameless.filter_map(|upload| upload.lms.platform().advice_for_nameless(upload)).collect()
 }
 
-/// The message for a student whose upload may be one of these.
+/// The message for a student without a certain match, whose upload may be one of `uploads`.
 pub(super) fn suggestion(uploads: &[usize], candidates: &[Candidate]) -> String {
     let file = |at: &usize| format!("`{}`", shown(&candidates[*at].upload.file));
     let files = some_of(&uploads.iter().map(file).collect::<Vec<_>>());
     format!("{files} may be this student's; to confirm it, name it in a column `file`")
 }
 
-/// The error for a roster that has none of the senders.
+/// The error for a roster that matches none of the uploads.
 pub(super) fn no_match(
     roster: &Roster,
     sent: &[Sent],

@@ -13,11 +13,11 @@ use crate::support::print::remark;
 pub(crate) struct Request<'a> {
     pub(crate) submissions: &'a Path,
     pub(crate) results: &'a Path,
-    /// The lines that the results have so far.
+    /// The reports that the results folder already has.
     pub(crate) earlier: &'a [Report],
     pub(crate) roster: Option<&'a Path>,
     pub(crate) kept_roster: &'a Path,
-    /// The hash of a roster among the submissions that no longer counts.
+    /// The hash of a roster among the submissions that an earlier `--roster` has overridden.
     pub(crate) overruled_roster: Option<&'a str>,
     /// Whether to look for the names that learning platforms give to files.
     pub(crate) reads_names: bool,
@@ -63,7 +63,8 @@ impl Request<'_> {
         Ok((roster, overruled))
     }
 
-    /// The decisions about these students. An error in them stops the command before any build.
+    /// Reads and checks the decisions about these students, so that an error in them stops the
+    /// command before any build.
     pub(super) fn decisions(&self, entries: &[Entry]) -> Result<Decisions, GradeError> {
         let mut names = Names::default();
         entries.iter().for_each(|it| names.add(&it.name, Some(&it.student), &it.cells));

@@ -1,4 +1,6 @@
-//! One entry for each student: with an upload, with earlier results only, or with nothing.
+//! Builds one entry for each student, who has an upload, only earlier results, or neither.
+//!
+//! A *line* is a student's report in the results folder, which is one row of its tables.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
@@ -25,13 +27,13 @@ pub(crate) struct Course {
     pub(crate) overruled_roster: Option<String>,
     /// Whether the command names one student.
     pub(crate) is_one: bool,
-    /// Whether it names the class, and not some late students.
+    /// Whether the command grades the class, and not just a few late students.
     pub(crate) is_class: bool,
     /// Whether every student with results has an entry.
     pub(crate) is_whole: bool,
-    /// Lines that say that a student has sent nothing, and are no longer true.
+    /// The names of the lines that say that a student has sent nothing, and are no longer true.
     pub(crate) outdated: Vec<String>,
-    /// The attempts that count from now on, or no longer.
+    /// Changes to the decisions about which upload counts. `None` withdraws an earlier choice.
     pub(crate) choices: Vec<(Subject, Option<String>)>,
 }
 
@@ -41,14 +43,14 @@ struct Person<'a> {
     found: Match,
 }
 
-/// The uploads of the download, and after them those that only the results still have.
+/// The uploads of the download, followed by those that exist only in the earlier results.
 struct Uploads<'a> {
     known: &'a Known,
     sent: Vec<Sent>,
     candidates: Vec<Candidate>,
-    /// For each candidate, the place of its results in `known`.
+    /// For each candidate, the index of its results in `known.graded`.
     results: Vec<Option<usize>>,
-    /// Whether the folder knows a later export than this roster.
+    /// Whether the results folder has already seen a later export than this roster.
     is_export_old: bool,
 }
 
@@ -91,7 +93,8 @@ impl Course {
         };
         attempts.choose(&mut entries)?;
         let choices = attempts.choices;
-        // A decision may give a student an upload that no row has matched.
+        // A decision may have given a student an upload that matched no row. Drop that upload's own
+        // entry.
         let taken: BTreeSet<String> =
             entries.iter().filter(|it| it.member.is_some()).map(Entry::group).collect();
         entries.retain(|it| {
@@ -149,7 +152,8 @@ fn uploads_among(
 ) -> Vec<Sent> {
     let class = reads_names.then(|| roster.map(Roster::class).unwrap_or_default());
     let (mut sent, mut passed_over) = intake::by_sender(items.clone(), class.as_ref());
-    // If the instructor's table has a row for each file, the names only look like a download's.
+    // If the roster has a row for each of a sender's files, they belong to different students, and
+    // their names only look like a learning platform's.
     let is_listed_twice = |sent: &Sent| {
         let is_listed = |item: &&intake::Item| roster.is_some_and(|it| it.names(&item.name));
         1 < sent.items.len() && 1 < sent.items.iter().filter(is_listed).count()
@@ -203,8 +207,8 @@ impl<'a> Uploads<'a> {
         Uploads { known, sent, candidates, results, is_export_old: false }
     }
 
-    /// Whether the download has at least half of the students with results. Otherwise it has some
-    /// late ones, and the instructor does not want the others to be graded again.
+    /// Whether the download has at least half of the students with results. A smaller one is a
+    /// batch of late work, and the other students must not be graded again.
     fn cover_the_class(&self) -> bool {
         let absent_count = self.candidates.len() - self.sent.len();
         absent_count <= self.results[..self.sent.len()].iter().flatten().count()
@@ -227,8 +231,9 @@ impl<'a> Uploads<'a> {
         Ok(persons)
     }
 
-    /// Whether the roster or the download is the wrong one. A single stranger may have joined a class
-    /// that the roster does fit.
+    /// Whether the uploads fit the roster so badly that one of the two must be the wrong one. A
+    /// single unknown upload is accepted if the roster matches earlier results: that student may
+    /// have joined late.
     fn has_only_strangers(&self, matches: &[Match]) -> bool {
         let listed: BTreeSet<usize> = matches.iter().filter_map(Match::sure).collect();
         let is_stranger = |at: usize| !listed.contains(&at) && self.results[at].is_none();
@@ -265,11 +270,13 @@ impl<'a> Uploads<'a> {
         let mut entries = Vec::new();
         for (person, line) in persons.iter().zip(lines) {
             let old = line.map(|at| &graded[at]);
-            // The roster has given the student's upload to somebody else.
+            // The earlier results no longer count if the roster assigns their upload to somebody
+            // else.
             let is_lost = person.found.sure().is_none()
                 && line.is_some_and(|at| claimed.contains(&whereabouts(&self.known.upload(at))));
             let work = self.work(person, if is_lost { None } else { old }, is_one);
-            // Earlier gradings may have made a line of each file, or one without the roster.
+            // Earlier gradings may have created extra lines for this student: one for each file, or
+            // one from a grading without the roster. This entry replaces them.
             let mut replaces = Vec::new();
             if let Some(candidate) = person.found.sure() {
                 let files = self.candidates[candidate].files.iter();
@@ -316,7 +323,8 @@ impl<'a> Uploads<'a> {
         {
             let is_partners =
                 graded.lms.platform().has_lasting_senders() && graded.sender != sent.upload.sender;
-            // A student can activate an earlier upload, and then the export names that one.
+            // A student can make an earlier upload the active one on the platform, and then the
+            // export names that upload.
             let exported = person.member.and_then(|member| member.latest.as_ref());
             let is_active = !self.is_export_old
                 && matches!(exported, Some(LatestUpload::Order(order)) if sent.upload.order == Some(*order));
@@ -337,7 +345,8 @@ impl<'a> Uploads<'a> {
         Work::Sent(Box::new(sent))
     }
 
-    /// Names the entries that have no results yet. Uploads choose first, in the order of the download.
+    /// Gives a unique name to each entry that has no results yet. Entries with an upload get theirs
+    /// first, in the order of the download.
     fn name(&self, entries: &mut [Entry], persons: &[Person<'_>], is_own_table: bool) {
         let mut free = FreeNames::except(self.known.graded.iter().map(|it| it.submission.as_str()));
         let mut order: Vec<usize> =
@@ -353,8 +362,9 @@ impl<'a> Uploads<'a> {
     }
 }
 
-/// The identities for these IDs. Those that `others` does not have also get the key of their upload.
-/// The lines of a group have the same results, so a number pairs them in their order.
+/// Builds the identities by which students are matched with lines: the ID if `others` has it too,
+/// and otherwise the upload. The members of a group share an upload, so a counter in the key pairs
+/// them in order.
 fn identities(
     ids: &[Option<&String>],
     others: &[Option<&String>],
