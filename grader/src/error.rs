@@ -1,6 +1,6 @@
 //! The errors that stop a command. A failure of a single run is a verdict, never an error.
 //!
-//! Each text says, in this order: what broke, the facts, the command to run, and what it means.
+//! Each message says, in this order: what broke, the facts, the command to run, and what it means.
 
 use std::fmt;
 use std::io;
@@ -45,7 +45,7 @@ pub(crate) enum GradeError {
     )]
     DoesNotFit { name: String, source: CatalogueError },
 
-    /// The compiler's errors in the working tree, in a few lines.
+    /// The code does not compile. The text is the complete message, with a summary of the errors.
     #[error("{0}")]
     Compile(String),
     #[error(
@@ -134,7 +134,8 @@ pub(crate) enum GradeError {
         path.display()
     )]
     NotWritten { path: PathBuf, source: io::Error },
-    /// The same for a folder of results, which a command changes completely or not at all.
+    /// Like `NotWritten`, but for a results folder, which a command changes completely or not at
+    /// all.
     #[error(
         "error[results]: `{}` cannot be written: {source}\n\
          run     the same command again, when the folder has room and can be written to\n\
@@ -149,7 +150,8 @@ impl GradeError {
         GradeError::Usage { why: why.into(), instead: instead.to_owned() }
     }
 
-    /// Stops a command if two sources disagree. Each of the `values` shows both.
+    /// Returns an error if `values` lists any conflict between two sources. Each item shows both
+    /// sides.
     pub(crate) fn if_conflicts(
         what: &'static str,
         values: &[String],
@@ -161,7 +163,7 @@ impl GradeError {
         Err(GradeError::Conflict { what, values: Indented(values.join("\n")), remedy })
     }
 
-    /// For `map_err`: `path` cannot be written.
+    /// Returns a function for `map_err` that reports that `path` cannot be written.
     pub(crate) fn not_written(path: impl Into<PathBuf>) -> impl FnOnce(io::Error) -> Self {
         let path = path.into();
         |source| GradeError::NotWritten { path, source }

@@ -6,11 +6,12 @@ use crate::run::verdict::Verdict;
 pub(crate) const ALL_PASSED: u8 = 0;
 pub(crate) const FAILED: u8 = 1;
 pub(crate) const INCONCLUSIVE: u8 = 2;
-/// Clap's own exit code 2 becomes this one too.
+/// Wrong flags or configuration. It also replaces clap's exit code 2, which means inconclusive
+/// here.
 pub(crate) const USAGE: u8 = 3;
 pub(crate) const NOTHING_SELECTED: u8 = 4;
 pub(crate) const DOES_NOT_COMPILE: u8 = 5;
-/// A replay had another result.
+/// A replay did not give the same result as the original run.
 pub(crate) const NOT_REPRODUCED: u8 = 6;
 pub(crate) const NO_TOOLCHAIN: u8 = 120;
 pub(crate) const NO_BATTERY: u8 = 121;

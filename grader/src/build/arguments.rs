@@ -1,11 +1,11 @@
-//! Cargo's arguments for a battery.
+//! Cargo's arguments for building a battery.
 
 use super::base::Base;
 use crate::lab::optional::Features;
 use crate::lab::student_crates;
 use crate::students::intake::Sources;
 
-/// The battery's own object, from the root of a workspace. Cargo starts the compiler there.
+/// The object file of the battery binary, relative to the workspace root, where cargo starts rustc.
 pub(super) const OBJECT: &str = "target/battery.o";
 
 /// How much the compiler optimises the students' crates.
@@ -16,7 +16,7 @@ pub(crate) enum Optimisation {
     Full = 3,
 }
 
-/// The settings of the profile `grade`. With them, student code means the same on every base.
+/// The settings of the profile `grade`. They make student code behave the same with every `Base`.
 const AS_GRADED: [&str; 5] = [
     "debug-assertions=false",
     "overflow-checks=false",
@@ -24,7 +24,7 @@ const AS_GRADED: [&str; 5] = [
     "codegen-units=1",
     "debug=\"line-tables-only\"",
 ];
-/// The same for the battery's own object, which has generic student code.
+/// Switches off the same checks in the battery's object file, which contains generic student code.
 const WITHOUT_ASSERTIONS: [&str; 2] = ["-Cdebug-assertions=off", "-Coverflow-checks=off"];
 
 fn battery(command: &str, base: Base, features: Features) -> Vec<String> {
@@ -37,7 +37,8 @@ fn setting(base: Base, krate: &str, setting: &str) -> String {
     format!("--config=profile.{}.package.{krate}.{setting}", base.profile())
 }
 
-/// For the optimised framework. Its own battery only lists the tests, so `crates` are not optimised.
+/// The arguments that build the optimised framework. Its battery only lists the tests, so `crates`
+/// are not optimised.
 pub(super) fn of_framework<'a>(
     crates: impl Iterator<Item = &'a str>,
     features: Features,
@@ -47,7 +48,7 @@ pub(super) fn of_framework<'a>(
     args
 }
 
-/// For the battery of a submission, on a machine with the target `host`.
+/// The arguments that build the battery of a submission, on a machine with the target `host`.
 pub(super) fn of_submission(
     sources: &Sources,
     base: Base,
@@ -63,8 +64,8 @@ pub(super) fn of_submission(
             args.extend(AS_GRADED.map(|it| setting(base, krate, it)));
         }
     }
-    // The rest is for the battery's own object, which has generic student code. The compiler keeps
-    // it, for the search for forbidden calls.
+    // The remaining flags apply to the battery's object file, which contains generic student code.
+    // The compiler keeps that file, so that the grader can search it for forbidden calls.
     args.extend(["--".to_owned(), format!("-C{level}"), format!("--emit=obj={OBJECT}")]);
     args.push("-Ccodegen-units=1".to_owned());
     args.extend(WITHOUT_ASSERTIONS.map(str::to_owned));
@@ -72,7 +73,7 @@ pub(super) fn of_submission(
     args
 }
 
-/// For the battery of a mutant, whose build reuses what is unchanged since the last one.
+/// The arguments that build the battery of a mutant. The build is incremental.
 pub(super) fn of_mutant(
     sources: &Sources,
     base: Base,
@@ -81,14 +82,14 @@ pub(super) fn of_mutant(
     host: &str,
 ) -> Vec<String> {
     let level = format!("opt-level={}", optimisation as u8);
-    // A change compiles its whole codegen unit again, so the units are small.
+    // A change recompiles its whole codegen unit, so use many small units.
     let settings = [level.as_str(), "incremental=true", "codegen-units=256"];
     let mut args = battery("rustc", base, features);
     for krate in student_crates::names().filter(|krate| sources.has_crate(krate)) {
         if base == Base::WorkingTree {
             args.extend(AS_GRADED.map(|it| setting(base, krate, it)));
         }
-        // The later of two settings counts.
+        // These come last, so that they override those of `AS_GRADED`.
         args.extend(settings.map(|it| setting(base, krate, it)));
     }
     args.extend(["--".to_owned(), format!("-C{level}")]);
@@ -101,8 +102,8 @@ pub(super) fn of_mutant(
 /// The compiler's flags for the binary of every battery with `sources`.
 fn of_binary(sources: &Sources, host: &str) -> Vec<String> {
     let mut flags = Vec::new();
-    // By default, a binary for macOS only points to the line tables in the objects, and those are
-    // removed with the copy in which it was built.
+    // By default, a macOS binary only refers to the line tables in its object files. Those files
+    // are removed with the copy of the workspace, so the tables must be packed.
     if host.contains("-apple-") {
         flags.push("-Csplit-debuginfo=packed".to_owned());
     }

@@ -1,4 +1,5 @@
-//! Tests that the bans work with the toolchain at hand.
+//! Checks that the grader can detect each ban (a forbidden call or static) with the current
+//! toolchain.
 //!
 //! The grader finds a forbidden call by a symbol of the standard library, and any release of Rust
 //! may rename such a symbol. So the grader compiles a small use of each ban, and looks for it.
@@ -30,12 +31,12 @@ const STATICS: [(&str, &str); 2] = [
 /// Submissions are checked at these levels of optimisation.
 const LEVELS: [&str; 2] = ["-Copt-level=0", "-Copt-level=3"];
 
-/// An expression that the grader must refuse.
+/// An expression that violates a ban, so that the grader must refuse it.
 #[derive(Debug)]
 struct Probe {
     ban: &'static str,
     code: &'static str,
-    /// `None` for a static.
+    /// The forbidden call that `code` makes. `None` if `code` uses a static.
     call: Option<&'static Forbidden>,
 }
 
@@ -56,7 +57,7 @@ impl Probe {
         }
     }
 
-    /// Whether a submission could use this without being refused.
+    /// Whether a submission could contain this expression without being refused.
     fn slips_through(
         &self,
         rustc: &Path,
@@ -80,8 +81,8 @@ impl Probe {
     }
 }
 
-/// The names of the bans that do not work with `toolchain`. A file in `cache` remembers it if all
-/// of them work.
+/// The names of the bans that do not work with `toolchain`. If all work, a file in `cache` records
+/// that, and later calls skip the check.
 pub(super) fn broken(toolchain: &Toolchain, cache: &Path) -> io::Result<Vec<&'static str>> {
     let probes = Probe::all();
     let checked =
@@ -92,7 +93,7 @@ pub(super) fn broken(toolchain: &Toolchain, cache: &Path) -> io::Result<Vec<&'st
     }
     let broken = broken_among(&probes, &toolchain.rustc, &toolchain.host)?;
     if broken.is_empty() {
-        let _ = fs::write(file, checked); // it only saves time
+        let _ = fs::write(file, checked); // the file is only a cache
     }
     Ok(broken)
 }

@@ -1,7 +1,7 @@
-//! The build of the framework that submissions are linked with.
+//! Chooses the build of the framework that submissions are linked with.
 //!
-//! An optimised framework takes minutes to build, and halves the CPU time of each run. A student who
-//! checks one archive does not earn that back, and already has the framework of `cargo test`.
+//! An optimised framework takes minutes to build, and halves the CPU time of each run. That does
+//! not pay off for a student who checks one archive, and who already has the build of `cargo test`.
 
 use std::path::{Path, PathBuf};
 
@@ -16,7 +16,7 @@ pub(crate) enum Base {
 }
 
 impl Base {
-    /// The one with which a few runs in `workspace` are done first.
+    /// The base that finishes a few runs in `workspace` soonest, including the time to build it.
     pub(crate) fn for_few_runs(workspace: &Path) -> Self {
         if has_battery(workspace) && !optimised_target(workspace).exists() {
             Base::WorkingTree

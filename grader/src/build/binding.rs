@@ -1,11 +1,12 @@
-//! The source that binds the battery to the students' crates. A hand-out gets one for its stage.
+//! Generates the source file that binds the battery to the students' crates. A hand-out gets a
+//! version with only the crates that its parts need.
 
 use std::path::Path;
 use std::{fs, io};
 
 use crate::lab::student_crates::BASE;
 
-/// Its path, from the root of a workspace.
+/// The path of that file, relative to the workspace root.
 pub(crate) const FILE: &str = "tests/tests/battery.rs";
 
 /// Each crate but [`BASE`]: its name, the feature of `lab-tests` that it needs, and the call that binds it.

@@ -18,7 +18,7 @@ use crate::support::print::remark;
 
 /// How often the grader reports the progress of a long build, if cargo does not show it.
 const TELL_EVERY: Duration = Duration::from_secs(15);
-/// The grader says how long a build took if it took longer than this.
+/// The grader reports the duration of a build that took longer than this.
 const WORTH_TELLING: Duration = Duration::from_secs(3);
 const PLACES_MAX: usize = 12;
 
@@ -47,8 +47,8 @@ pub(super) fn build_and_report(
     target: Option<&Path>,
 ) -> Result<(PathBuf, CargoReport), GradeError> {
     let mut cargo = cargo();
-    // It names no package, like a plain `cargo test`. So cargo chooses the same features of all
-    // dependencies, and the two commands share their build.
+    // The command names no package, like a plain `cargo test`. So cargo chooses the same features
+    // for all dependencies, and the two commands share their build.
     cargo.args(["test", "--no-run", "--test", "battery", "--message-format=json"]);
     cargo.args(flags).current_dir(workspace).stdin(Stdio::null());
     if is_optimised {
@@ -99,7 +99,7 @@ pub(crate) fn run(mut cargo: Command, what: &str) -> Result<(PathBuf, CargoRepor
     }
 }
 
-/// Runs cargo, which builds no student code.
+/// Runs a cargo command that builds no student code. Its output is shown only if it fails.
 pub(super) fn run_quietly(mut cargo: Command) -> Result<(), GradeError> {
     let ended = cargo.output().map_err(|source| GradeError::NoToolchain { source })?;
     if !ended.status.success() {
@@ -123,11 +123,11 @@ pub(crate) struct CodeError {
     /// File, line and column. Some errors have no place.
     place: Option<String>,
     text: String,
-    /// The whole text of the compiler.
+    /// The compiler's complete message.
     rendered: String,
 }
 
-/// The text about errors in the working tree.
+/// The error message for a working tree that does not compile.
 fn not_compiled(errors: &[CodeError]) -> String {
     let mut packages = BTreeMap::<&str, usize>::new();
     for error in errors {
@@ -149,7 +149,8 @@ fn counted(errors: usize) -> String {
     format!("{errors} {}", if errors == 1 { "error" } else { "errors" })
 }
 
-/// Explains the first error about an unknown crate. The code may compile on the student's machine.
+/// Explains the first error about an unknown crate, or returns an empty string. Such code may
+/// compile for a student who has added a dependency.
 fn foreign_crate(errors: &[CodeError]) -> String {
     let pattern = r"(?:unlinked crate|undeclared crate or module|find crate for|external crate|missing crate) `(\w+)`|`(\w+)` in the list of imported crates";
     let pattern = Regex::new(pattern).expect("a valid pattern");
@@ -164,7 +165,7 @@ fn foreign_crate(errors: &[CodeError]) -> String {
     )
 }
 
-/// A line for each of the first errors.
+/// Lists the first `PLACES_MAX` errors, one per line.
 fn places(errors: &[CodeError]) -> String {
     let shown = &errors[..errors.len().min(PLACES_MAX)];
     let place = |error: &CodeError| error.place.clone().unwrap_or_else(|| "-".to_owned());
@@ -180,11 +181,11 @@ fn places(errors: &[CodeError]) -> String {
 /// The reason why a submission does not compile, for its author.
 #[derive(Clone, Debug)]
 pub(crate) struct Diagnosis {
-    /// A few lines: places and texts.
+    /// A summary of a few lines, with the location and the message of each error.
     pub(crate) short: String,
     pub(crate) full: String,
     pub(crate) crates: BTreeSet<String>,
-    /// The names that the compiler calls ambiguous, each after its crate.
+    /// The names that the compiler calls ambiguous, as pairs of crate and name.
     pub(super) ambiguous: BTreeSet<(String, String)>,
     /// Whether the compiler was stopped at its limit of CPU time.
     pub(super) is_out_of_time: bool,
@@ -193,7 +194,7 @@ pub(crate) struct Diagnosis {
 const FULL_BYTES_MAX: usize = 64 * 1024;
 
 impl Diagnosis {
-    /// Creates it from cargo's errors and the end of the process.
+    /// Creates a diagnosis from cargo's errors and from the way in which its process ended.
     pub(crate) fn new(built: CargoReport, ended: &EndedRun) -> Self {
         let (output, _) = ended.output.last_lines(12);
         let rendered: String = built.errors.iter().map(|error| error.rendered.as_str()).collect();
@@ -222,7 +223,8 @@ impl Diagnosis {
         Diagnosis { short: why.clone(), full: why, ..self.clone() }
     }
 
-    /// For sources that cannot be built, although the compiler names no error in them.
+    /// The diagnosis for sources that cannot be built, although the compiler reports no error in
+    /// them.
     pub(crate) fn of_crash(why: String) -> Self {
         let first = why.lines().next().unwrap_or_default();
         let cause = "the reference was built right before, so these sources are the cause";
@@ -257,7 +259,8 @@ pub(crate) struct CargoReport {
 }
 
 impl CargoReport {
-    /// Takes a line of cargo's JSON. The Cargo Book describes it, under "External Tools".
+    /// Parses one line of cargo's JSON output. The Cargo Book describes the format under "External
+    /// Tools".
     pub(crate) fn add_line(&mut self, line: &str) {
         match serde_json::from_str(line) {
             Ok(Message::CompilerArtifact(artifact)) => self.add_artifact(artifact),
@@ -282,14 +285,15 @@ impl CargoReport {
 }
 
 impl CodeError {
-    /// The crate and the name, if the error is that a name has several meanings.
+    /// The crate and the name, if this error is about an ambiguous name.
     fn ambiguous_name(&self) -> Option<(String, String)> {
         let name = self.text.strip_prefix('`')?.strip_suffix("` is ambiguous")?;
         let is_name = name.chars().all(|it| it.is_alphanumeric() || it == '_');
         is_name.then(|| (self.package.clone(), name.to_owned()))
     }
 
-    /// `None` for a warning, and for the compiler's last message, which is only the number of errors.
+    /// Converts a compiler message. Returns `None` for a warning, and for the last message, which
+    /// only counts the errors.
     fn of(CompilerMessage { package_id, message, .. }: CompilerMessage) -> Option<Self> {
         let headline = message.message.as_str();
         let span = message.spans.iter().find(|span| span.is_primary);

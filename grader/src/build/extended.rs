@@ -1,4 +1,5 @@
-//! The reference of lab 5. In the project, it takes the place of `raft/` for the commands that run lab 5.
+//! Builds the extended reference, which solves lab 5. In the project, it replaces `raft/` for the
+//! commands that run lab 5.
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -32,8 +33,8 @@ pub(crate) fn sources(workspace: &Path, is_extended: bool) -> Result<Sources, Gr
     Ok(sources)
 }
 
-/// Builds it like a submission. Each such build gives another binary, so the first one is kept: a stress
-/// run can be resumed and merged only with the same one.
+/// Builds the extended reference like a submission, and caches the battery. Each such build gives a
+/// different binary, and stress runs can be resumed and merged only with the same one.
 pub(super) fn build(
     workspace: &Path,
     grading: &Grading,
@@ -59,7 +60,7 @@ pub(super) fn build(
             what: "the extended reference cannot be built",
             output: Indented(why.into_text()),
         })?;
-        // Another command may have been faster.
+        // The rename fails if another command has cached its build first, which is fine.
         if let Err(error) = fs::rename(home, &kept)
             && !kept.exists()
         {

@@ -1,7 +1,8 @@
 //! Finds files that a submission's crates were compiled from, but that are not its own.
 //!
-//! `include_str!`, `include!` and `#[path]` read any file that the compiler can read. For cargo's
-//! use, the compiler notes each file, so no macro can hide one. This module reads these notes.
+//! `include_str!`, `include!` and `#[path]` read any file that the compiler can read. The compiler
+//! lists each file that it has read in a dep-info file (`*.d`) for cargo, so no macro can hide one.
+//! This module reads those lists.
 
 use std::fs;
 use std::io;
@@ -10,7 +11,7 @@ use std::path::{Path, PathBuf};
 use crate::support::files::files_below;
 
 /// The files outside its own sources from which `krate` was compiled, in the workspace at `root`.
-/// The notes are somewhere in `target`. `None` if the compiler stopped before it wrote any.
+/// Searches `target` for dep-info files. `None` if the compiler stopped before it wrote one.
 pub(crate) fn find(krate: &str, target: &Path, root: &Path) -> io::Result<Option<Vec<PathBuf>>> {
     let crate_root = Path::new(krate).join("src/lib.rs");
     let mut noted = None;
@@ -23,21 +24,21 @@ pub(crate) fn find(krate: &str, target: &Path, root: &Path) -> io::Result<Option
     Ok(noted)
 }
 
-/// Whether `file` has such notes. `rustc --emit=dep-info` writes them.
+/// Whether `file` is a dep-info file, as `rustc --emit=dep-info` writes them.
 pub(super) fn is_dep_info(file: &Path) -> bool {
     file.extension().is_some_and(|extension| extension == "d")
 }
 
-/// Whether `source` may read other files. Used when there are no notes. Text in a string counts
-/// too.
+/// Whether `source` may read other files. This is the fallback if there is no dep-info file. Text
+/// in a string literal counts too.
 pub(crate) fn may_read_files(source: &str) -> bool {
-    /// These names; `use` can also give them other names.
+    /// The macros that read files. Any mention counts, because `use` can rename them.
     const MACROS: [&str; 3] = ["include", "include_str", "include_bytes"];
-    /// The path of a module, not a variable called `path`.
+    /// The beginnings of a `#[path]` attribute. They do not match most uses of a variable `path`.
     const PATHS: [&str; 3] = ["path=\"", "path=r", "path=$"];
     let code = source.lines().map(|line| match line.split_once("//") {
         Some((code, _)) if !code.contains('"') => code,
-        _ => line, // or the slashes are in a string
+        _ => line, // not a comment, or the slashes may be in a string
     });
     let code = code.collect::<Vec<_>>().join("\n");
     let dense: String = code.split_whitespace().collect();
@@ -55,7 +56,8 @@ fn foreign(notes: &str, krate: &str, root: &Path) -> io::Result<Vec<PathBuf>> {
     Ok(foreign)
 }
 
-/// The files in the notes. For each, the compiler writes a rule `FILE:` without dependencies.
+/// The files that a dep-info file lists. For each, the compiler writes a rule `FILE:` without
+/// dependencies.
 fn files(notes: &str) -> impl Iterator<Item = PathBuf> {
     let rules = notes.lines().filter(|line| !line.starts_with('#'));
     let files = rules.filter_map(|rule| rule.strip_suffix(':'));

@@ -17,7 +17,7 @@ fn edited(workspace: &Path) -> Vec<Manifest> {
     manifests
 }
 
-/// Cargo runs these without a word in a manifest.
+/// The build scripts of the students' crates. Cargo runs them even if no manifest mentions them.
 fn build_scripts(workspace: &Path) -> impl Iterator<Item = PathBuf> {
     let scripts = student_crates::names().map(|krate| workspace.join(krate).join("build.rs"));
     scripts.filter(|script| script.exists())
@@ -28,7 +28,7 @@ pub(super) fn has_changes(workspace: &Path) -> bool {
     !edited(workspace).is_empty() || build_scripts(workspace).next().is_some()
 }
 
-/// Undoes these changes in `copy`, which is a copy of a workspace.
+/// Restores the lab's manifests and removes the build scripts in `copy`, a copy of a workspace.
 pub(super) fn restore(copy: &Path) -> io::Result<()> {
     for Manifest { path, original } in edited(copy) {
         fs::copy(copy.join(original), copy.join(path))?;

@@ -42,7 +42,7 @@ impl Members {
             };
             let files = files_below(&root.join(&folder)).unwrap_or_default();
             for file in files.iter().filter(|file| file.ends_with(MANIFEST)) {
-                // Cargo explains a broken manifest better, if it reads that one at all.
+                // Skip a broken manifest. If cargo needs it, cargo gives the better error message.
                 let (Ok(manifest), Some(krate)) = (read(file), file.parent()) else { continue };
                 needed.extend(paths_in(&manifest.into(), krate, root, &workspace));
             }
@@ -114,7 +114,8 @@ fn read(file: &Path) -> io::Result<Table> {
         .map_err(|error| io::Error::other(format!("{name}: {}", error.message())))
 }
 
-/// Each `path` in this part of the manifest of `krate`, also those inherited from `workspace` in `root`.
+/// Collects each `path` in this `part` of the manifest of `krate`. This includes the paths that it
+/// inherits from `workspace`, the manifest in `root`.
 fn paths_in(part: &Value, krate: &Path, root: &Path, workspace: &Table) -> Vec<PathBuf> {
     let inherited =
         |name| workspace.get("workspace")?.get("dependencies")?.get(name)?.get("path")?.as_str();
@@ -134,7 +135,8 @@ fn paths_in(part: &Value, krate: &Path, root: &Path, workspace: &Table) -> Vec<P
     paths
 }
 
-/// The folder in `root` that has `path`. Like cargo, this resolves `..` without following links.
+/// The top-level folder of `root` that contains `path`; in a hand-out's `framework`, the folder one
+/// level below. Like cargo, this resolves `..` without following links.
 fn top_folder(path: &Path, root: &Path) -> Option<String> {
     let mut resolved = PathBuf::new();
     for part in path.components() {

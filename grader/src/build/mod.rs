@@ -1,5 +1,5 @@
-//! The battery for the runs. It is given, built in the working tree, or built in a copy of the
-//! framework with a submission's sources.
+//! Provides the battery, the test binary that the grader runs. The user names one, or it is built
+//! in the working tree, or in a copy of the framework with a submission's sources.
 
 pub(crate) mod arguments;
 mod bans;
@@ -87,7 +87,8 @@ fn warn(warnings: &[String]) {
     warnings.iter().for_each(|warning| remark!("warning {warning}"));
 }
 
-/// Builds the working tree as a submission, because no file of the lab may name the hidden tests.
+/// Builds a battery with the hidden tests. No file of the lab may name them, so the working tree is
+/// built like a submission, in a copy.
 fn with_hidden_tests(
     workspace: &Path,
     hidden: &Path,
@@ -97,7 +98,7 @@ fn with_hidden_tests(
     let mut framework = Framework::prepare(workspace, grading, Base::Optimised)?;
     let runner = Runner::open(grading.file.limits, Sandbox::PLAIN)?;
     let home = grading_folder(&framework.root).join("hidden");
-    remove_folder(&home)?; // a binary that another command runs cannot be overwritten
+    remove_folder(&home)?; // a binary that another command is running cannot be overwritten
     let task = BuildTask { home: &home, runner: &runner, optimisation: Optimisation::Full };
     framework.add_hidden_tests(hidden, &extended::sources(workspace, is_extended)?, task)?;
     Ok(framework.battery)
@@ -118,7 +119,7 @@ pub(crate) fn for_submissions(
     framework.check_reach(runner)?;
     framework.prepare_originals()?;
     if let Some(hidden) = &grading.hidden {
-        // This battery only lists the tests, and is built sooner without the services.
+        // This battery only lists the tests, and it builds faster without the services.
         let sources = framework.reference()?.only(|krate| krate == student_crates::BASE);
         let home = &runner.scratch().join("hidden");
         let task = BuildTask { home, runner, optimisation: Optimisation::None };
@@ -128,8 +129,8 @@ pub(crate) fn for_submissions(
     Ok(framework)
 }
 
-/// Compares the tests of `battery` with the points file. The battery may have further tests,
-/// because an instructor's file must survive an update.
+/// Checks that `battery` has every test of the points file. Further tests only get a note, because
+/// an instructor's points file must still work after an update adds tests.
 pub(crate) fn check_points(battery: &Path, grading: &Grading) -> Result<(), GradeError> {
     let listed = tests(battery)?;
     grading.check_against(&listed)?;

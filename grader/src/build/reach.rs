@@ -1,7 +1,8 @@
-//! Tests that a build in the sandbox can use the lab's folder.
+//! Checks that a build in the sandbox can use the lab's folder.
 //!
-//! The sandbox is chosen by a test in the system's temporary folder. But Landlock's rules do not hold on
-//! every file system: below WSL's `/mnt/c`, it forbids the files that it should allow.
+//! The grader chooses the sandbox by a test in the system's temporary folder. But Landlock's rules
+//! do not work on every file system: below WSL's `/mnt/c`, Landlock denies files that it should
+//! allow.
 
 use std::{fs, io};
 
@@ -11,7 +12,8 @@ use crate::run::runner::Runner;
 use crate::sandbox::is_switched_off;
 
 impl Framework {
-    /// Other trouble than a refused file is left to the builds, which tell more about it.
+    /// Fails if the sandbox denies the compiler access to the lab's folder. Other problems are left
+    /// to the real builds, which report more details.
     pub(super) fn check_reach(&self, runner: &Runner) -> Result<(), GradeError> {
         if !self.is_folder_refused(runner).map_err(no_files)? {
             return Ok(());

@@ -1,7 +1,8 @@
 //! Builds one mutant after another in the same copies of the framework.
 //!
-//! Two mutants differ in a few lines. So cargo keeps the crates that have not changed, and the compiler
-//! keeps the functions. Submissions never share a copy: a build could leave something for the next one.
+//! Two mutants differ in a few lines, so cargo can reuse the unchanged crates, and the compiler the
+//! unchanged functions. Submissions never share a copy, because one build could leave files that
+//! affect the next.
 
 use std::path::PathBuf;
 use std::{fs, io};
@@ -16,7 +17,7 @@ use crate::run::runner::Runner;
 use crate::students::intake::Sources;
 use crate::support::files::copy;
 
-/// The copies in which no build is under way.
+/// A pool of copies of the framework. Each build takes an idle copy, or creates a new one.
 pub(crate) struct ReusedCopies<'a> {
     framework: &'a Framework,
     optimisation: Optimisation,
@@ -25,11 +26,11 @@ pub(crate) struct ReusedCopies<'a> {
 
 struct ReusedCopy {
     folder: TempDir,
-    /// The sources of its last build.
+    /// The sources of the last build in this copy.
     sources: Sources,
 }
 
-/// A battery outside its copy, where the next build cannot replace it.
+/// A battery that was moved out of its copy, so that the next build cannot replace it.
 pub(crate) struct DetachedBattery {
     pub(crate) path: PathBuf,
     _folder: TempDir,
@@ -55,7 +56,7 @@ impl<'a> ReusedCopies<'a> {
         job.env.retain(|(name, _)| name != "CARGO_INCREMENTAL"); // it would overrule the arguments
         let built = self.framework.compile(&job, runner)?.path;
 
-        // The runner knows a battery by its path, so each needs a new one.
+        // The runner identifies a battery by its path, so each battery needs a new path.
         let home = tempfile::tempdir_in(copies.path())?;
         let path = home.path().join("battery");
         fs::rename(&built, &path)?;
@@ -67,7 +68,8 @@ impl<'a> ReusedCopies<'a> {
         Ok(DetachedBattery { path, _folder: home })
     }
 
-    /// Takes a copy that has the same files as `sources`, and writes those that differ.
+    /// Takes an idle copy with the same file names as `sources`, and writes the files that differ.
+    /// Creates a new copy if none fits.
     fn copy_with(&self, sources: &Sources) -> io::Result<ReusedCopy> {
         let fits = |copy: &ReusedCopy| copy.sources.files.keys().eq(sources.files.keys());
         let found = {

@@ -1,11 +1,11 @@
-//! The user's settings of cargo, as far as the grader must know them.
+//! Reads those of the user's cargo settings that affect the grader's builds.
 
 use std::fs;
 use std::path::{Path, PathBuf};
 
 use toml::{Table, Value};
 
-/// With variables that have these beginnings, cargo may compile other code, or put it elsewhere.
+/// The prefixes of environment variables that can change the compiled code, or where cargo puts it.
 const CHANGING_VARIABLES: [&str; 6] = [
     "RUSTFLAGS",
     "RUSTC_WORKSPACE_WRAPPER",
@@ -14,22 +14,23 @@ const CHANGING_VARIABLES: [&str; 6] = [
     "CARGO_BUILD_TARGET",
     "CARGO_TARGET_",
 ];
-/// The same for the keys of the table `build`.
+/// The keys of the table `build` that can have the same effect.
 const CHANGING_KEYS: [&str; 4] = ["target", "rustflags", "rustc", "rustc-workspace-wrapper"];
 
 #[derive(Debug, Default)]
 pub(super) struct Settings {
-    /// The files of settings, those that they include, and the folders of vendored crates that they
-    /// name. Cargo stops if it cannot read one of them.
+    /// The configuration files, the files that they include, and the folders of vendored crates
+    /// that they name. Cargo stops if it cannot read one of them.
     pub(super) paths: Vec<PathBuf>,
-    /// Whether they name a target, a compiler, flags or a linker.
+    /// Whether the settings name a target, a compiler, flags or a linker.
     pub(super) change_builds: bool,
     /// Whether a file names a program that starts the compiler, such as sccache.
     pub(super) name_a_wrapper: bool,
 }
 
 impl Settings {
-    /// The settings for commands in `folder`, with these names of environment variables.
+    /// Finds the settings for cargo commands in `folder`. `variables` are the names of the
+    /// environment variables that are set.
     pub(super) fn find(
         folder: &Path,
         cargo_home: &Path,
@@ -55,7 +56,7 @@ impl Settings {
         self.paths.push(file.clone());
         let text = fs::read_to_string(&file).unwrap_or_default();
         let (Ok(table), Some(folder)) = (toml::from_str::<Table>(&text), file.parent()) else {
-            // Cargo may understand more of it.
+            // Cargo may still be able to parse the file, so assume the worst.
             self.change_builds = true;
             self.name_a_wrapper = true;
             return;
@@ -66,7 +67,8 @@ impl Settings {
             self.change_builds |= CHANGING_KEYS.contains(&key.as_str());
             self.name_a_wrapper |= key.ends_with("wrapper");
         }
-        // A hand-out names a runner, which only starts the programs that cargo has built.
+        // The key `runner`, which a hand-out sets, does not count: it only starts the built
+        // programs.
         let targets = table.get("target").and_then(Value::as_table);
         let settings = targets.into_iter().flat_map(Table::values).filter_map(Value::as_table);
         self.change_builds |= settings.flat_map(Table::keys).any(|key| key != "runner");

@@ -1,8 +1,9 @@
-//! The built parts that all submissions share, and how each submission gets a copy of them.
+//! The build artifacts that all submissions share, and how each submission gets a copy of them.
 //!
-//! This module knows nothing of the folders in a target folder. It copies all of it, except for the
-//! files that cargo has reported for the students' crates and for the battery. The working
-//! tree's target folder has much more, so there it copies only the paths with the hash of a reported file.
+//! This module assumes little about the layout of a target folder. It copies everything, except for
+//! the files that cargo has reported for the students' crates and for the battery. The working
+//! tree's target folder holds much more, so from there it copies only the paths that contain the
+//! hash of a reported file.
 
 use std::collections::BTreeSet;
 use std::fs;
@@ -13,13 +14,15 @@ use std::path::{Path, PathBuf};
 use super::foreign;
 use crate::support::files::copy_file;
 
-/// Smaller files are copied, because cargo may change them in place.
+/// The minimum size of a hard-linked file. Smaller ones are copied, because cargo may change them
+/// in place.
 const LINKED_BYTES_MIN: u64 = 64 << 10;
-/// Only libraries are linked, and build scripts, which have no ending. The compiler overwrites other
-/// files in place, such as the objects that it keeps on macOS, and cargo does not report them. With
-/// a link, all submissions would be compiled into the same file.
+/// The extensions of the files that may be hard-linked: libraries. Build scripts, which have no
+/// extension, are linked too. The compiler overwrites other files in place, such as the objects
+/// that it keeps on macOS, and cargo does not report them. With a link, all submissions would be
+/// compiled into the same file.
 const LINKED_ENDINGS: [&str; 4] = ["rlib", "rmeta", "so", "dylib"];
-/// The ending of a folder with the line tables of a binary for macOS.
+/// The extension of the folder that holds the line tables of a macOS binary.
 pub(super) const LINE_TABLES: &str = "dSYM";
 
 /// The number of hexadecimal digits with which cargo tells the builds of a crate apart.
@@ -29,7 +32,8 @@ const HASH_DIGITS: usize = 16;
 #[derive(Debug)]
 pub(super) struct SharedBuild {
     target: PathBuf,
-    /// The inodes of the files with code of the reference. Cargo gives some files a second name.
+    /// The inodes of the files with code of the reference. Paths are not enough, because cargo
+    /// hard-links some files under a second name.
     of_reference: BTreeSet<u64>,
     /// If only a part of the folder is shared: the hashes in the paths of that part.
     hashes: Option<BTreeSet<String>>,
@@ -41,7 +45,7 @@ impl SharedBuild {
         SharedBuild { target, of_reference: found.map(|about| about.ino()).collect(), hashes: None }
     }
 
-    /// The files `of_framework` in the target folder that has `battery`.
+    /// Shares only the files `of_framework`, from the target folder that contains `battery`.
     pub(super) fn of_working_tree(battery: &Path, of_framework: &[PathBuf]) -> Option<Self> {
         let target = battery.ancestors().find(|folder| folder.ends_with("debug"))?.parent()?;
         let below = of_framework.iter().filter_map(|file| file.strip_prefix(target).ok());
@@ -76,7 +80,8 @@ impl SharedBuild {
             let from = entry.path();
             let to = to.join(entry.file_name());
             let about = entry.metadata()?;
-            // The reference's lists of sources must not pass for those of a submission.
+            // Skip the reference's code. Also skip its dep-info files, which `foreign` would take
+            // for the submission's.
             if self.of_reference.contains(&about.ino()) || foreign::is_dep_info(&from) {
                 continue;
             }

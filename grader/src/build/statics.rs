@@ -5,9 +5,9 @@
 //! functions and types can hide a mutable or thread-local static. In the object it is always bytes
 //! in a writable section. An unused static leaves no bytes, and does no harm.
 //!
-//! Servers can also share leaked memory, without a static of their own. But then they need a place
-//! that both know. The standard library has some, such as the panic hook, so this module also
-//! searches the objects for calls of those.
+//! Servers can also share leaked memory, without a static of their own. But then they need a global
+//! place to exchange a pointer. The standard library has some, such as the panic hook, so this
+//! module also searches the objects for calls that use those.
 
 use std::collections::BTreeSet;
 use std::fs;
@@ -23,16 +23,16 @@ pub(crate) struct Static {
     /// Its name, such as `raft::state::VOTES`, if the compiler left one.
     pub(crate) name: String,
     pub(crate) byte_count: u64,
-    /// Its kind, in words.
+    /// A description of its kind, such as "mutable static".
     pub(crate) kind: &'static str,
 }
 
-/// Everything that is forbidden in some objects.
+/// The forbidden statics and calls that were found in some object files.
 #[derive(Debug, Default)]
 pub(crate) struct ForbiddenUses {
     /// Every mutable or thread-local static.
     pub(crate) statics: BTreeSet<Static>,
-    /// The forbidden parts of the standard library that they call.
+    /// The forbidden parts of the standard library that the objects call.
     pub(crate) forbidden: BTreeSet<&'static Forbidden>,
 }
 
@@ -40,7 +40,7 @@ pub(crate) struct ForbiddenUses {
 ///
 /// # Errors
 ///
-/// If it cannot be read, or if a part of it is no object file. Then the result is unknown.
+/// If the file cannot be read, or if a member is not an object file. The check then has no result.
 pub(crate) fn find(path: &Path) -> io::Result<ForbiddenUses> {
     let bytes = fs::read(path)?;
     let mut found = ForbiddenUses::default();
@@ -56,7 +56,7 @@ fn objects(bytes: &[u8]) -> object::Result<Vec<object::File<'_>>> {
         return Ok(vec![object::File::parse(bytes)?]);
     };
     let mut members = archive.members().collect::<Result<Vec<_>, _>>()?;
-    // These are the compiler's data about the crate, not code.
+    // An `.rmeta` member holds the crate's metadata, not code.
     members.retain(|member| !member.name().ends_with(b".rmeta"));
     members.iter().map(|member| object::File::parse(member.data(bytes)?)).collect()
 }
@@ -102,7 +102,8 @@ fn find_in(object: &object::File<'_>, found: &mut BTreeSet<Static>) {
     }
 }
 
-/// Tables of pointers. The system sets them when it loads the program, and they are read-only then.
+/// Whether `section` holds the compiler's tables of pointers. The loader writes them once, and they
+/// are read-only afterwards.
 fn is_of_the_compiler(section: &str) -> bool {
     section.starts_with(".data.rel.ro")
         || section.contains("DW.ref.rust_eh_personality")

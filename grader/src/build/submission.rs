@@ -23,9 +23,10 @@ use crate::students::intake::Sources;
 use crate::support::files::{copy, set_mode};
 use crate::support::print::remark;
 
-/// A submission may need this many times as long to build as the reference, whatever the limits say.
+/// A submission may take this many times as long to build as the reference, even if that exceeds
+/// the configured limits.
 const TIMES_THE_REFERENCE: u32 = 5;
-/// The reference may need this many times the limits.
+/// The build of the reference may take this many times the current time limits.
 const TIMES_THE_LIMITS: u32 = 20;
 
 /// How a battery is built.
@@ -46,8 +47,8 @@ pub(crate) struct Built {
 }
 
 impl Framework {
-    /// From now on, every battery also has the tests in `folder`. The framework's own battery becomes
-    /// one with them and with `sources`.
+    /// Adds the tests in `folder` to all later builds. Also replaces the framework's own battery
+    /// with one that is built from these tests and `sources`.
     pub(crate) fn add_hidden_tests(
         &mut self,
         folder: &Path,
@@ -80,8 +81,9 @@ impl Framework {
         Err(hidden::wrong(folder, why, "fix them"))
     }
 
-    /// Builds the `reference` like a submission, to test the machine and the toolchain. A working tree
-    /// with changed manifests may need them, so it proves nothing and is not built.
+    /// Builds the `reference` like a submission, to test the machine and the toolchain. Does
+    /// nothing if the working tree has changed manifests: its code may depend on the changes, so a
+    /// failure would prove nothing.
     pub(crate) fn build_checked(
         &self,
         reference: &Sources,
@@ -109,7 +111,8 @@ impl Framework {
                 Ok((battery, rewrites)) => return Ok(Built { battery, left_out, rewrites }),
                 Err(NotBuilt::DoesNotCompile(why)) => {
                     let (broken, why) = match broken_service(&kept, why, build) {
-                        // Lab 1 does not need the crate that all services need.
+                        // No service is the cause, so blame Raft. Lab 1 can still be graded without
+                        // it.
                         Err(NotBuilt::DoesNotCompile(why))
                             if kept.has_crate(BASE) && kept.has_crate(STANDALONE) =>
                         {
@@ -137,6 +140,7 @@ impl Framework {
     ) -> Result<Rewritten<PathBuf>, NotBuilt> {
         match self.build_fairly(sources, task) {
             // The optimiser removes statics and calls that have no effect, and those are allowed.
+            // So only a fully optimised build can refuse a submission.
             Err(NotBuilt::Refused(_)) if task.optimisation != Optimisation::Full => {
                 self.build_fairly(sources, BuildTask { optimisation: Optimisation::Full, ..task })
             }
@@ -144,7 +148,7 @@ impl Framework {
         }
     }
 
-    /// Tries again if the machine may be the reason why `sources` are not built.
+    /// Builds `sources`, and tries again if the machine may have caused a failure.
     ///
     /// Some sources crash the compiler, or keep it busy, or cannot even be written. A slow or broken
     /// machine looks the same. So this function builds the reference between two tries that fail. If
@@ -226,7 +230,8 @@ impl Framework {
     }
 }
 
-/// Finds a service that keeps `sources` from compiling. An error means that no service is the cause.
+/// Finds a service crate that keeps `sources` from compiling. Returns an error if no service is the
+/// cause.
 fn broken_service(
     sources: &Sources,
     why: Diagnosis,
@@ -242,7 +247,8 @@ fn broken_service(
     if let Some(named) = services.iter().find(|service| why.crates.contains(**service)) {
         return Ok((named, why));
     }
-    // The compiler was stopped, or the error is in the battery because a crate lacks a type.
+    // The errors name no student crate: the compiler was stopped, or the battery fails because a
+    // crate lacks a type. So build Raft alone, and then with one service at a time.
     build(&sources.only(|krate| krate == BASE))?;
     for service in others {
         match build(&sources.only(|krate| krate == BASE || krate == *service)) {
@@ -287,7 +293,7 @@ fn objections(battery: &Battery, sources: &Sources, root: &Path) -> io::Result<S
     Ok(lines.join("\n"))
 }
 
-/// The file and line that uses something forbidden, if a source shows it.
+/// The file and line of a forbidden use, or "it" if no source file shows the use.
 fn place(forbidden: &Forbidden, sources: &Sources) -> String {
     let line = |(name, text): (&String, &String)| Some(format!("{name}:{}", forbidden.line(text)?));
     sources.files.iter().find_map(line).unwrap_or_else(|| "it".to_owned())

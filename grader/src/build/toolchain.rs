@@ -17,9 +17,9 @@ use crate::support::environment::variables;
 
 /// The folders in which a build finds the linker.
 const SYSTEM_PROGRAMS: [&str; 3] = ["/usr/local/bin", "/usr/bin", "/bin"];
-/// Variables with these beginnings reach every build.
+/// The prefixes of the environment variables that are passed to every build.
 const KEPT_EVERYWHERE: [&str; 2] = ["CARGO_PROFILE_", "CARGO_UNSTABLE_"];
-/// Variables with these beginnings only say how cargo downloads crates.
+/// The prefixes of the environment variables that only affect how cargo downloads crates.
 const KEPT_FOR_DOWNLOADS: [&str; 4] = ["CARGO_HOME", "CARGO_HTTP_", "CARGO_NET_", "CARGO_REGISTR"];
 
 #[derive(Debug)]
@@ -33,7 +33,7 @@ pub(super) struct Toolchain {
     /// For example `rustc 1.95.0 (59807616e 2026-04-14)`.
     pub(super) version: String,
     pub(super) settings: Settings,
-    /// The build of the framework that its commands must fit.
+    /// The build of the framework that its cargo commands must be able to reuse.
     pub(super) base: Base,
 }
 
@@ -60,7 +60,8 @@ impl Toolchain {
         })
     }
 
-    /// The variables that overrule the user's files of settings, for a build into `target`.
+    /// The environment variables that override the user's cargo configuration, for a build into
+    /// `target`.
     fn fixed(&self, target: &Path) -> Vec<(String, String)> {
         let mut fixed = vec![
             ("RUSTC", text(&self.rustc)),
@@ -71,7 +72,7 @@ impl Toolchain {
             ("CARGO_ENCODED_RUSTFLAGS", String::new()),
         ];
         // A wrapper would compile outside the sandbox. An empty value switches it off, but also
-        // keeps cargo from remembering its six questions to the compiler.
+        // keeps cargo from caching its six queries to the compiler. So set it only if necessary.
         if self.settings.name_a_wrapper {
             fixed
                 .extend(["RUSTC_WRAPPER", "RUSTC_WORKSPACE_WRAPPER"].map(|it| (it, String::new())));
@@ -82,7 +83,7 @@ impl Toolchain {
     }
 
     fn of_base(&self) -> Vec<(String, String)> {
-        // With any other variable than the user's, cargo would build the framework again.
+        // Keep the user's values. With different ones, cargo would build the framework again.
         if self.base == Base::WorkingTree {
             return variables().filter(|(name, _)| name.ends_with("_INCREMENTAL")).collect();
         }
@@ -95,25 +96,27 @@ impl Toolchain {
             let host = self.host.to_uppercase().replace(['-', '.'], "_");
             fixed.push((format!("CARGO_TARGET_{host}_LINKER"), "cc".to_owned()));
         }
-        // The compiler then keeps no objects next to the libraries.
+        // With packed debug information, the compiler keeps no objects next to the libraries.
         if self.host.contains("-apple-") {
             fixed.push(("CARGO_PROFILE_GRADE_SPLIT_DEBUGINFO".to_owned(), "packed".to_owned()));
         }
         fixed
     }
 
-    /// Cargo for the framework's own workspace in `root`, outside the sandbox.
+    /// A cargo command for the framework's own workspace in `root`. It runs outside the sandbox.
     pub(super) fn command(&self, root: &Path, target: &Path) -> Command {
         let mut cargo = Command::new(&self.cargo);
         cargo.current_dir(root).stdin(Stdio::null());
-        // Settings of this shell only would make cargo build everything again in the copies.
+        // The builds in the copies do not get this shell's variables. If this build used them,
+        // cargo would build everything again in each copy.
         for (name, _) in variables() {
             let is_setting = begins_with_any(&name, &["CARGO", "RUSTC", "RUSTFLAGS"]);
             if is_setting && !begins_with_any(&name, &KEPT_FOR_DOWNLOADS) {
                 cargo.env_remove(name);
             }
         }
-        // The jobs do not have this variable, and cargo's notes about the compiler depend on it.
+        // The sandboxed jobs do not have this variable, and it is part of the key under which cargo
+        // caches its queries to the compiler.
         if self.rustc.is_absolute() {
             cargo.env_remove("RUSTUP_TOOLCHAIN");
         }
@@ -179,7 +182,8 @@ fn text(path: &Path) -> String {
     path.to_string_lossy().into_owned()
 }
 
-/// The target for which unit tests compile their examples. `cargo xtask release platforms` names macOS here.
+/// The target for which unit tests compile their examples. `cargo xtask release platforms` sets it
+/// to macOS.
 #[cfg(test)]
 pub(super) fn target_of_tests() -> String {
     let host = |_| ask_rustc(Path::new("."), "--print=host-tuple").expect("the compiler runs");

@@ -9,8 +9,8 @@ use super::{compile, manifests};
 use crate::error::GradeError;
 use crate::lab::optional::Features;
 
-/// Brings the build of the working tree up to date, and returns its battery and its framework. `None` if
-/// the user's settings or manifests make it another framework than the lab's.
+/// Updates the build of the working tree, and returns its battery and its shareable artifacts.
+/// `None` if the user's settings or manifests would make that build differ from the lab's.
 pub(super) fn build(
     workspace: &Path,
     toolchain: &Toolchain,
@@ -24,8 +24,9 @@ pub(super) fn build(
     Ok(shared.map(|shared| (battery, shared)))
 }
 
-/// Gives a new target folder the framework of the working tree, if that is built. A hand-out of
-/// `workspace` then reuses the crates that it has in the same place, and all dependencies.
+/// Fills a new `target` folder with the working tree's build of the framework, if there is one. A
+/// hand-out of `workspace` then reuses all dependencies, and the crates whose paths are the same in
+/// both.
 pub(crate) fn share_with_hand_out(workspace: &Path, target: &Path) -> Result<(), GradeError> {
     if !target.exists()
         && has_battery(workspace)

@@ -42,7 +42,7 @@ pub(crate) struct Framework {
     pub(crate) root: PathBuf,
     /// The students' crates that the tests can run. A submission is built without its other crates.
     pub(super) needed: BTreeSet<&'static str>,
-    /// On a slow machine, they grow.
+    /// The limits for a build. The grader raises them on a slow machine.
     pub(super) limits: Mutex<Limits>,
     pub(super) features: Features,
     members: Members,
@@ -50,7 +50,7 @@ pub(crate) struct Framework {
     template: PathBuf,
     pub(super) toolchain: Toolchain,
     shared: SharedBuild,
-    /// The folder with the copies.
+    /// The folder with the copies of the workspace, one for each build.
     pub(super) copies: Scratch,
     /// A copy of the workspace with the lab's own manifests, if those in `root` differ.
     pub(super) originals: Option<PathBuf>,
@@ -64,10 +64,10 @@ pub(crate) struct Framework {
 pub(crate) struct Battery {
     pub(crate) path: PathBuf,
     pub(crate) libraries: Vec<Library>,
-    /// The object of the binary itself. Generic or `#[inline]` student code is compiled where it is
-    /// used, which is here.
+    /// The object file of the binary itself. Generic or `#[inline]` student code is compiled where
+    /// it is used, so it ends up in this file.
     pub(crate) object: PathBuf,
-    /// The times that the build took.
+    /// The CPU time that the build took.
     pub(super) cpu: Duration,
     pub(super) wall: Duration,
 }
@@ -76,7 +76,7 @@ pub(crate) struct Battery {
 pub(crate) enum NotBuilt {
     /// The compiler named an error, or was stopped.
     DoesNotCompile(Diagnosis),
-    /// It compiles, but it must not run.
+    /// The submission must not run, for example because it uses a forbidden call.
     Refused(String),
     /// The machine failed. This says nothing about the submission.
     ByMachine(String),
@@ -115,8 +115,8 @@ pub(crate) fn sources_in(workspace: &Path) -> io::Result<Sources> {
 }
 
 impl Framework {
-    /// Finds the toolchain, and builds the shared parts, on `base` if that is possible. `grading` has the
-    /// tests and the limits of each later build.
+    /// Finds the toolchain, and builds the shared parts, with `base` if that is possible. `grading`
+    /// decides which tests are built, and the limits of each later build.
     pub(crate) fn prepare(
         workspace: &Path,
         grading: &Grading,
@@ -174,7 +174,8 @@ impl Framework {
         self.members.copy(&self.root, &folder).map_err(no_files)?;
         manifests::restore(&folder).map_err(no_files)?;
         self.members.drop_others(&folder).map_err(no_files)?;
-        // Without `--locked`: cargo also takes the student's crates out of `Cargo.lock`.
+        // No `--locked`, because cargo must drop the dependencies that the student has added from
+        // `Cargo.lock`.
         let mut cargo = self.toolchain.command(&folder, &optimised_target(&self.root));
         cargo.args(["build", "--package=lab-tests", "--lib", "--profile", self.base().profile()]);
         cargo.args(self.features);
@@ -203,14 +204,14 @@ impl Framework {
         sources_in(&self.root).map_err(no_files)
     }
 
-    /// A digest of all files that a run depends on, except for the submission. The folder of the
-    /// workspace does not matter, so several machines can share a class.
+    /// A digest of all files that a run depends on, except for the submission. It does not depend
+    /// on the workspace's path, so several machines can each grade a share of one class.
     pub(crate) fn digest(&self) -> io::Result<String> {
         let mut all = Vec::new();
         for path in self.members.paths() {
             let from = self.root.join(path);
             let mut files = if from.is_dir() { files_below(&from)? } else { vec![from] };
-            // Editors leave files with other endings.
+            // Ignore other extensions, such as those of the files that editors leave.
             files.retain(|file| {
                 student_crates::is_source(file)
                     || file.extension().is_some_and(|it| it == "toml" || it == "lock")
@@ -226,7 +227,8 @@ impl Framework {
         Ok(digest(all.iter().map(|(name, bytes)| (name.as_str(), bytes.as_slice()))))
     }
 
-    /// Eight hexadecimal digits for the hidden tests, if there are any.
+    /// A hash of the hidden tests, as eight hexadecimal digits. `None` if there are no hidden
+    /// tests.
     pub(crate) fn hidden_hash(&self) -> Option<String> {
         self.hidden.as_ref().map(|hidden| hidden.digest()[..8].to_owned())
     }
@@ -310,7 +312,8 @@ fn template(
     }
     let folder = copies.path().join("template");
     members.copy(root, &folder).and_then(|()| members.drop_others(&folder)).map_err(no_files)?;
-    // A build in the sandbox cannot write the lock file. This only removes packages, and changes no version.
+    // Update the lock file now, because a build in the sandbox cannot write it. This only removes
+    // packages, and changes no version.
     let mut cargo = toolchain.command(&folder, &target_of(&folder));
     cargo.args(["update", "--workspace", "--offline"]);
     compile::run_quietly(cargo)?;

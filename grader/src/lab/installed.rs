@@ -1,4 +1,5 @@
-//! The installed program, `raftlab`. It carries the lab, and unpacks it into the user's cache folder.
+//! Support for the installed program, `raftlab`. It embeds the lab's files, and unpacks them into
+//! the user's cache folder.
 
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
@@ -33,7 +34,7 @@ pub(crate) fn lab_around_here() -> Option<PathBuf> {
     here.ancestors().find(|folder| folder.join(points::FILE).is_file()).map(Path::to_owned)
 }
 
-/// The folder with the lab that this program carries.
+/// Unpacks the embedded lab into the cache, and returns its folder.
 pub(crate) fn unpacked() -> Result<PathBuf, GradeError> {
     let folder = cache_folder()?;
     BUNDLE.unpack_in(&folder).map_err(|source| GradeError::NoCache { folder, source })
@@ -56,7 +57,7 @@ pub(crate) fn has_sources_of(workspace: &Path) -> bool {
 
 impl Bundle {
     fn has_sources_of(&self, workspace: &Path) -> bool {
-        // The hash in `--version` covers only the framework.
+        // The hash in `--version` covers only the framework, so compare the grader's sources too.
         let mut folders = layout::framework_folders();
         folders.insert("grader");
         let files = self.files.iter().map(|(name, bytes)| (Path::new(name), *bytes));
@@ -70,7 +71,8 @@ impl Bundle {
             && own == version::sources(workspace, folders)
     }
 
-    /// Writes the files that are missing or changed, so that a cleaner of caches does no harm.
+    /// Writes the files that are missing or changed. This repairs whatever a cache cleaner has
+    /// removed.
     fn unpack_in(&self, cache: &Path) -> io::Result<PathBuf> {
         let lab = cache.join(format!("{VERSION}-{}", self.hash));
         for (name, bytes) in self.files {

@@ -1,8 +1,8 @@
 //! The one list of the lab's files. Builds of submissions, the version's hash, hand-outs and the installed
 //! program all take their files from it.
 //!
-//! It names what is in, so a new file, such as a solution or a secret, stays out. The students' crates and
-//! the pages of the labs have their names in `lab-record`. `build.rs` includes this file too.
+//! It is an allowlist, so a new file, such as a solution or a secret, stays out. `lab-record` lists
+//! the students' crates and the pages of the labs. `build.rs` includes this file too.
 
 use std::collections::BTreeSet;
 use std::path::Path;
@@ -12,11 +12,11 @@ use Role::{Framework, HandOut, Instructor};
 /// Where a file goes. A hand-out also has the framework, and the installed program has everything.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Role {
-    /// It decides verdicts. Submissions are built with its whole top-level folder.
+    /// The file affects verdicts. Submissions are built with its whole top-level folder.
     Framework,
-    /// Students get it, but no battery contains it.
+    /// Students get the file, but it is not compiled into a battery.
     HandOut,
-    /// Only the installed program carries it.
+    /// Only the installed program embeds the file.
     Instructor,
 }
 
@@ -88,7 +88,8 @@ pub(crate) fn is_tool(folder: &str) -> bool {
     FILES.iter().any(|(path, role)| top_folder(path) == folder && *role != Framework)
 }
 
-/// Whether this file only serves to test or measure the lab. The top-level `tests` is the battery.
+/// Whether this file only tests or benchmarks the lab itself. The top-level folder `tests` does not
+/// count, because it is the battery.
 pub(crate) fn is_test(path: &Path) -> bool {
     let is_named_so = path.iter().any(|it| it == "tests" || it == "benches" || it == "tests.rs")
         || path.to_string_lossy().ends_with(".test.js");

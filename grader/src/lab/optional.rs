@@ -10,23 +10,23 @@ use crate::error::GradeError;
 /// The folder with a points file for each part. A hand-out lacks it if its course chooses the parts.
 pub(crate) const POINTS_FOLDER: &str = "tests/extensions/points";
 
-/// Whether `test` is one of lab 5.
+/// Whether `test` belongs to lab 5.
 pub(crate) fn has(test: &str) -> bool {
     optional_tests().any(|known| known == test)
 }
 
-/// The parts of those tests of lab 5 that are `wanted`.
+/// The parts of lab 5 that have a test for which `wanted` returns true.
 pub(crate) fn parts(wanted: impl Fn(&str) -> bool) -> BTreeSet<String> {
     optional_tests().filter(|test| wanted(test)).map(|test| part_of(test).to_owned()).collect()
 }
 
-/// The points file of `part`, from the root of a workspace.
+/// The path of the points file of `part`, relative to the workspace root.
 fn points_file(part: &str) -> PathBuf {
     Path::new(POINTS_FOLDER).join(format!("{part}.toml"))
 }
 
 impl Grading {
-    /// Adds those of the optional `parts` that it lacks, with the points that `workspace` has for them.
+    /// Adds the optional `parts` that the points file lacks, with their points from `workspace`.
     pub(crate) fn with_optional(
         mut self,
         workspace: &Path,
@@ -41,12 +41,12 @@ impl Grading {
         Ok(self)
     }
 
-    /// The optional parts that it has.
+    /// The parts of lab 5 that this points file has.
     pub(crate) fn optional_parts(&self) -> BTreeSet<String> {
         parts(|test| self.test(test).is_some())
     }
 
-    /// Cargo's flags for a battery with all its tests.
+    /// The cargo flags that build a battery with all tests of this points file.
     pub(crate) fn features(&self) -> Features {
         if self.optional_parts().is_empty() { &[] } else { &["--features=lab-tests/extensions"] }
     }

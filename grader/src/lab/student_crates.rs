@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-/// The services need this crate, and no other.
+/// The crate that the services of labs 3 and 4 are built on. They need no other student crate.
 pub(crate) const BASE: &str = "raft";
 /// The crate of lab 1. It needs no other crate, and no other needs it.
 pub(crate) const STANDALONE: &str = "kvsrv";
@@ -26,8 +26,8 @@ pub(crate) fn has(name: &str) -> bool {
     names().any(|known| known == name)
 }
 
-/// Whether `file` is a Rust source. macOS writes `.DS_Store` and `._log.rs` next to them, and editors
-/// their swap files.
+/// Whether `file` is a Rust source file. Hidden files do not count: macOS writes `.DS_Store` and
+/// `._log.rs` next to the sources, and editors write swap files.
 pub(crate) fn is_source(file: &Path) -> bool {
     let is_hidden = file.file_name().is_some_and(|name| name.as_encoded_bytes().starts_with(b"."));
     !is_hidden && file.extension().is_some_and(|ending| ending == "rs")

@@ -24,7 +24,8 @@ macro_rules! tests {
     };
 }
 
-// The modules `table` and `optional_table`. Their path from here differs in a hand-out.
+// This defines the modules `table` and `optional_table`. `build.rs` generates it, because their
+// paths differ in a hand-out.
 include!(concat!(env!("OUT_DIR"), "/tables.rs"));
 
 impl Block {
@@ -44,8 +45,9 @@ pub(super) fn optional_tests() -> impl Iterator<Item = &'static str> {
     optional_table::BLOCKS.iter().flat_map(|block| block.tests).copied()
 }
 
-/// The block of `test`. If the tables lack the test, all blocks of its part in the main one: an instructor's
-/// own part may have the name of an optional one.
+/// The block that has `test`. For an unknown test, returns all blocks of its part in the main
+/// table. The optional table is not searched then, because an instructor's own part may have the
+/// name of an optional one.
 fn blocks_of(test: &str) -> Vec<&'static Block> {
     let mut all = table::BLOCKS.iter().chain(optional_table::BLOCKS);
     if let Some(own) = all.find(|block| block.tests.contains(&test)) {

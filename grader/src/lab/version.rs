@@ -12,7 +12,8 @@ use crate::support::files::files_below;
 
 pub(crate) const VERSION: &str = env!("CARGO_PKG_VERSION");
 
-/// Eight hexadecimal digits for the sources of the framework in `workspace`. Empty if there are none.
+/// A hash of the framework's sources in `workspace`, as eight hexadecimal digits. Empty if there
+/// are no sources.
 pub(crate) fn framework_hash(workspace: &Path) -> String {
     let mut sources = sources(workspace, layout::framework_folders());
     sources.retain(|path, _| student_crates::is_source(path));
@@ -44,14 +45,15 @@ pub(super) fn sources<'a>(
     sources
 }
 
-/// Whether the project's file `path` becomes a part of a program: as code, or as a page that it shows.
+/// Whether the project's file `path` is compiled into a program, as code or as an embedded web
+/// page.
 pub(super) fn is_compiled(path: &Path) -> bool {
     let is_hidden = path.iter().any(|name| name.as_encoded_bytes().starts_with(b"."));
     path.iter().any(|name| name == "src" || name == "page") && !is_hidden && !layout::is_test(path)
 }
 
 pub(super) fn as_handed_out(path: &Path, bytes: &[u8]) -> String {
-    // Git on Windows changes the ends of lines.
+    // Git on Windows changes the line endings.
     let text = String::from_utf8_lossy(bytes).replace("\r\n", "\n");
     if student_crates::is_source(path) { without_unit_tests(&text) } else { text }
 }
@@ -63,7 +65,7 @@ pub(super) fn of_workspace(workspace: &Path) -> Option<String> {
     Some(manifest.get("workspace")?.get("package")?.get("version")?.as_str()?.to_owned())
 }
 
-/// For example `0.3.0 (1a2b3c4d)`.
+/// Formats a version and its hash, for example `0.3.0 (1a2b3c4d)`.
 pub(crate) fn text(version: &str, hash: &str) -> String {
     if hash.is_empty() { version.to_owned() } else { format!("{version} ({hash})") }
 }

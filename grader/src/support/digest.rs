@@ -2,7 +2,8 @@
 
 use hmac_sha256::Hash;
 
-/// A single digest of pieces with names, as hexadecimal digits.
+/// Returns one SHA-256 hash of named pieces, in hexadecimal. Each name and each piece is prefixed
+/// with its length, so that moving a boundary changes the hash.
 pub(crate) fn digest<'a>(pieces: impl IntoIterator<Item = (&'a str, &'a [u8])>) -> String {
     let mut hash = Hash::new();
     for (name, bytes) in pieces {
@@ -14,7 +15,7 @@ pub(crate) fn digest<'a>(pieces: impl IntoIterator<Item = (&'a str, &'a [u8])>) 
     hash.finalize().iter().map(|byte| format!("{byte:02x}")).collect()
 }
 
-/// Sixteen digits for texts in this order.
+/// Returns a hash of 16 hexadecimal digits. It depends on the order of the texts.
 pub(crate) fn short_digest<'a>(texts: impl IntoIterator<Item = &'a str>) -> String {
     digest(texts.into_iter().map(|text| ("", text.as_bytes())))[..16].to_owned()
 }

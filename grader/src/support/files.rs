@@ -37,7 +37,7 @@ pub(crate) fn copy(from: &Path, to: &Path) -> io::Result<usize> {
     Ok(files.len())
 }
 
-/// Copies a single file in the same way.
+/// Copies a single file and keeps its modification time. Creates missing parent folders.
 pub(crate) fn copy_file(from: &Path, to: &Path) -> io::Result<()> {
     fs::create_dir_all(to.parent().unwrap_or(Path::new(".")))?;
     fs::copy(from, to)?;
@@ -49,14 +49,14 @@ pub(crate) fn set_mode(path: &Path, mode: u32) -> io::Result<()> {
     fs::set_permissions(path, fs::Permissions::from_mode(mode))
 }
 
-/// Writes a file. A reader sees the old content or the new one, and never a part. That also holds
-/// after a loss of power.
+/// Writes a file atomically. A reader sees the old or the new content, never a part, even after a
+/// power failure.
 pub(crate) fn write_bytes(bytes: &[u8], path: &Path) -> Result<(), GradeError> {
     // A pipe or a terminal cannot be replaced.
     if fs::metadata(path).is_ok_and(|about| !about.is_file()) {
         return fs::write(path, bytes).map_err(GradeError::not_written(path));
     }
-    // If the process is killed here, the next one writes the same file again.
+    // The temporary file has a fixed name, so the next write reuses one that a killed process left.
     let new =
         path.with_file_name(format!(".{}.new", path.file_name().unwrap_or_default().display()));
     let written =
@@ -67,7 +67,7 @@ pub(crate) fn write_bytes(bytes: &[u8], path: &Path) -> Result<(), GradeError> {
     written.map_err(GradeError::not_written(path))
 }
 
-/// Moves a file or a folder. The folder around its new place need not exist yet.
+/// Moves a file or a folder, and creates missing parent folders.
 pub(crate) fn move_to(from: &Path, to: &Path) -> Result<(), GradeError> {
     let made = to.parent().map_or(Ok(()), fs::create_dir_all);
     made.and_then(|()| fs::rename(from, to)).map_err(GradeError::not_written(to))
@@ -107,8 +107,8 @@ pub(crate) fn names_in(folder: &Path) -> Vec<String> {
     names
 }
 
-/// Compares two files or two folders. It is also true if neither exists. If `by_length` has a
-/// file's name, only its length counts.
+/// Whether two files or two folders have the same content, or neither exists. Files whose names are
+/// in `by_length` are compared only by their length.
 pub(crate) fn have_same_content(one: &Path, other: &Path, by_length: &[&str]) -> bool {
     match (one.symlink_metadata(), other.symlink_metadata()) {
         (Ok(first), Ok(second)) if first.is_dir() && second.is_dir() => {

@@ -1,4 +1,4 @@
-//! Ctrl-C: the grader notices it, ends its children, and prints the table so far.
+//! Catches Ctrl-C, so that the grader can stop its child processes and print the results so far.
 
 use std::sync::atomic::{AtomicBool, Ordering};
 

@@ -1,4 +1,4 @@
-//! Writes archives in memory. They have no times, so the same files give the same bytes.
+//! Writes archives in memory. They have no timestamps, so the same files give the same bytes.
 
 use std::io::{self, Cursor, Write};
 

@@ -14,13 +14,13 @@ macro_rules! remark {
 }
 pub(crate) use {remark, say};
 
-/// Prints on stdout, without a delay.
+/// Prints to stdout, and flushes it.
 pub(crate) fn out(text: impl Display) {
     let mut stdout = stdout().lock();
     let _ = write!(stdout, "{text}").and_then(|()| stdout.flush());
 }
 
-/// How many columns and lines the terminal has; 80 and 50 if stdout is no terminal.
+/// The columns and lines of the terminal, or 80 and 50 if stdout is not a terminal.
 pub(crate) fn size() -> (usize, usize) {
     if let Ok(size) = rustix::termios::tcgetwinsize(stdout())
         && 0 < size.ws_col
@@ -59,7 +59,7 @@ pub(crate) fn table(rows: &[Vec<String>], left_count: usize) -> String {
     text
 }
 
-/// The first few names, and the number of the others.
+/// Joins the first few names, and appends the number of the others: `a, b and 3 more`.
 pub(crate) fn some_of(names: &[impl AsRef<str>]) -> String {
     const SHOWN_MAX: usize = 8;
     let shown: Vec<&str> = names.iter().take(SHOWN_MAX).map(AsRef::as_ref).collect();

@@ -3,8 +3,8 @@
 //! A killed command cannot remove its folder, so the next command does. Each folder has a file that
 //! its command keeps locked, and the system releases the lock when the process ends.
 //!
-//! On some shared file systems, a lock is only seen on its own machine. So the name of a folder tells
-//! its machine, and other machines leave it alone until it is old.
+//! On some shared file systems, a lock is only visible on the machine that holds it. So a folder's
+//! name identifies its machine, and other machines leave the folder alone until it is old.
 
 use std::fs::{self, File};
 use std::io;
@@ -17,9 +17,10 @@ use tempfile::{Builder, TempDir};
 /// The names of all temporary folders begin with this.
 pub(crate) const PREFIX: &str = "lab-grader-";
 const LOCK: &str = ".in-use";
-/// It follows the machine's part of a name.
+/// The character that follows the hash of the host name in a folder's name.
 const AFTER_MACHINE: char = '@';
-/// No command runs so long. Containers get a new name each time, so their folders must go some day.
+/// The age at which another machine's folder counts as abandoned. No command runs this long. A
+/// container gets a new host name each time, so its folders would otherwise stay forever.
 const FOREIGN_AGE_MAX: Duration = Duration::from_secs(30 * 24 * 3600);
 
 /// A folder that is removed on drop.
@@ -39,7 +40,7 @@ impl Scratch {
             let lock = File::create(folder.path().join(LOCK));
             // Some systems have no locks. Then abandoned folders stay.
             let _ = lock.as_ref().map(|lock| flock(lock, FlockOperation::LockExclusive));
-            // Before the lock, another command could take the folder for an abandoned one.
+            // Before we held the lock, another command may have removed the folder as abandoned.
             if folder.path().exists() {
                 return Ok(Scratch { folder, _lock: lock? });
             }
@@ -51,10 +52,11 @@ impl Scratch {
     }
 }
 
-/// The beginning of the names of this machine's folders.
+/// The prefix of the names of this machine's folders.
 fn own_prefix() -> String {
     let mut name = [0_u8; 256];
-    // SAFETY: the buffer has this length. After an error it stays empty, which is a name too.
+    // SAFETY: the buffer has this length. After an error it stays empty, which also works as a
+    // name.
     unsafe { libc::gethostname(name.as_mut_ptr().cast(), name.len()) };
     format!("{PREFIX}{:08x}{AFTER_MACHINE}", crc32fast::hash(&name))
 }

@@ -1,4 +1,4 @@
-//! Waits until files are on the disk, so that they outlast a loss of power.
+//! Flushes files to the disk, so that they survive a power failure.
 
 use std::fs::{self, File};
 use std::io;
@@ -6,8 +6,8 @@ use std::path::Path;
 
 use rustix::io::Errno;
 
-/// Waits for the content of a file, or for the names in a folder. Some shared folders and network
-/// folders cannot do that, and there is nothing more to ask of them.
+/// Flushes the content of a file, or the entries of a folder, to the disk. Some shared and network
+/// file systems do not support that, which is not an error.
 pub(crate) fn sync(path: &Path) -> io::Result<()> {
     let is_missing = |error: &io::Error| {
         matches!(Errno::from_io_error(error), Some(Errno::INVAL | Errno::NOTSUP | Errno::NOTTY))

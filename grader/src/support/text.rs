@@ -1,11 +1,12 @@
-//! Text as editors and spreadsheets save it, and names as people type them.
+//! Decodes and normalises text from editors and spreadsheets, and names that people have typed.
 
 use encoding_rs::{Encoding, UTF_8, UTF_16BE, UTF_16LE, WINDOWS_1252};
 use unicode_normalization::UnicodeNormalization;
 use unicode_normalization::char::is_combining_mark;
 
-/// The text in `bytes`, without a byte order mark, and its encoding. Bytes that are neither UTF-8 nor
-/// UTF-16 count as Windows-1252, in which every byte is a character and ASCII stays ASCII.
+/// Decodes `bytes`. Returns the text without a byte order mark, and its encoding. Bytes that are
+/// neither UTF-8 nor UTF-16 count as Windows-1252, in which every byte is a character and ASCII
+/// stays ASCII.
 pub(crate) fn decode(bytes: &[u8]) -> (String, &'static Encoding) {
     let is_mostly_zero = |first: usize| {
         let zero_count = bytes.iter().skip(first).step_by(2).filter(|byte| **byte == 0).count();
@@ -30,12 +31,12 @@ pub(crate) fn is_binary(text: &str) -> bool {
     text.contains(|symbol: char| symbol.is_ascii_control() && !"\t\n\r\x0c\x1b".contains(symbol))
 }
 
-/// The same text in one form. macOS writes `ë` as two characters, and other systems as one.
+/// Normalises text to Unicode NFC. macOS writes `ë` as two characters, and other systems as one.
 pub(crate) fn composed(text: &str) -> String {
     text.nfc().collect()
 }
 
-/// A name for comparisons, which ignore the letter case and the form of accents.
+/// Normalises a name for comparisons that ignore the letter case and the encoding of accents.
 pub(crate) fn folded(name: &str) -> String {
     composed(&name.trim().to_lowercase())
 }
@@ -45,8 +46,8 @@ pub(crate) fn is_of_word(symbol: char) -> bool {
     symbol.is_alphanumeric() || is_combining_mark(symbol)
 }
 
-/// Whether a character only controls how others are shown: it ends a line, or changes the
-/// direction.
+/// Whether a character only controls how others are shown, such as a line separator or a change of
+/// the writing direction.
 pub(crate) fn is_invisible(symbol: char) -> bool {
     matches!(symbol, '\u{200b}'..='\u{200f}' | '\u{2028}'..='\u{202e}' | '\u{2060}'..='\u{206f}' | '\u{feff}')
 }
@@ -56,23 +57,23 @@ pub(crate) fn letters(name: &str) -> String {
     folded(name).chars().filter(|symbol| is_of_word(*symbol)).collect()
 }
 
-/// A number with a decimal point or a decimal comma.
+/// Parses a number with a decimal point or a decimal comma.
 pub(crate) fn decimal(text: &str) -> Option<f64> {
     text.trim().replace(',', ".").parse().ok().filter(|number: &f64| number.is_finite())
 }
 
-/// Writes a number with at most two decimals, and without zeros at its end.
+/// Formats a number with at most two decimals, and without trailing zeros.
 pub(crate) fn number(points: f64) -> String {
     let text = format!("{points:.2}");
     text.trim_end_matches('0').trim_end_matches('.').to_owned()
 }
 
-/// `7.5` for `7,50`. Any other text stays as it is.
+/// Normalises a number: `7,50` becomes `7.5`. Any other text stays as it is.
 pub(crate) fn plain_number(text: &str) -> String {
     decimal(text).map_or_else(|| text.to_owned(), number)
 }
 
-/// If a spreadsheet would read the cell as a formula, it begins with a quote.
+/// Prefixes the cell with a quote if a spreadsheet would read it as a formula.
 pub(crate) fn without_formula(cell: &str) -> String {
     let is_formula = cell.starts_with(['=', '+', '-', '@', '\t']) && cell.parse::<f64>().is_err();
     if is_formula { format!("'{cell}") } else { cell.to_owned() }

@@ -1,4 +1,4 @@
-//! The crate `log` next to a submission's own names.
+//! Resolves clashes between the crate `log` and a submission's own names.
 //!
 //! The skeleton of Raft has a module `log`. A file with `use super::*` and `use log::Entry` compiles
 //! without the crate, and is ambiguous with it. Code that was written without the crate must keep
@@ -14,12 +14,12 @@ use crate::build::workspace::{Battery, NotBuilt};
 use crate::lab::student_crates;
 use crate::students::intake::Sources;
 
-/// The line in a manifest of the lab.
+/// The line with which the lab's manifests depend on the crate.
 const DEPENDENCY: &str = "log.workspace = true";
 /// The name of the crate while it is hidden.
 const HIDDEN: &str = "hidden_log_of_the_lab";
 
-/// Calls `build` for the workspace in `folder`, and hides the crate if `sources` need that.
+/// Calls `build` for the workspace in `folder`, and hides the crate `log` if `sources` need that.
 pub(crate) fn build_with_or_without(
     mut build: impl FnMut() -> Result<Battery, NotBuilt>,
     sources: &Sources,
@@ -29,7 +29,8 @@ pub(crate) fn build_with_or_without(
     if uses.is_empty() {
         return without_ambiguous_log(build, folder);
     }
-    // If the sources compile without the crate, the forbidden name is their own.
+    // The sources mention a forbidden name of the crate `log`. If they compile without the crate,
+    // that name is the student's own, and is allowed.
     let refused = Err(NotBuilt::Refused(uses.join("\n")));
     if sources.files.values().any(|text| text.contains(HIDDEN)) {
         return refused;
@@ -43,8 +44,8 @@ pub(crate) fn build_with_or_without(
     }
 }
 
-/// Builds again without the crate `log` if a module of that name is in its way. If that does not help,
-/// the first messages count.
+/// Calls `build`, and again without the crate `log` if that name is ambiguous. If this does not
+/// help, returns the errors of the first build.
 fn without_ambiguous_log(
     mut build: impl FnMut() -> Result<Battery, NotBuilt>,
     folder: &Path,
@@ -72,7 +73,7 @@ fn without_ambiguous_log(
     }
 }
 
-/// Gives the crate another name in the manifest of `krate`. `Cargo.lock` stays valid.
+/// Renames the dependency `log` in the manifest of `krate`. `Cargo.lock` stays valid.
 fn hide(workspace: &Path, krate: &str) -> io::Result<()> {
     let path = workspace.join(krate).join("Cargo.toml");
     let text = fs::read_to_string(&path)?;
@@ -81,7 +82,8 @@ fn hide(workspace: &Path, krate: &str) -> io::Result<()> {
     fs::write(path, text.replace(DEPENDENCY, &renamed))
 }
 
-/// A file of `krate` that the crate would probably make ambiguous.
+/// Finds a file of `krate` in which `log` would probably be ambiguous if the crate `log` were
+/// added.
 pub(crate) fn ambiguous_file<'a>(sources: &'a Sources, krate: &str) -> Option<&'a str> {
     let mut files = sources.files.iter().filter(|(name, _)| name.split('/').next() == Some(krate));
     if !files.clone().any(|(_, text)| text.contains("mod log;") || text.contains("mod log {")) {
@@ -96,7 +98,8 @@ pub(crate) fn ambiguous_file<'a>(sources: &'a Sources, krate: &str) -> Option<&'
         .map(|(name, _)| name.as_str())
 }
 
-/// The `manifest` with the crate. `None` if it has the crate already, or cannot be read.
+/// Adds the dependency `log` to `manifest`. `None` if it is there already, or if `manifest` cannot
+/// be parsed.
 pub(crate) fn added_to(manifest: &str) -> Option<String> {
     let table: toml::Table = manifest.parse().ok()?;
     if table.get("dependencies")?.get("log").is_some() {
@@ -104,7 +107,7 @@ pub(crate) fn added_to(manifest: &str) -> Option<String> {
     }
     let mut lines: Vec<&str> = manifest.split_inclusive('\n').collect();
     let head = lines.iter().position(|line| line.trim() == "[dependencies]")?;
-    // There it is in the lab's own manifests.
+    // Insert the line after `labrt`, where the lab's own manifests have it.
     let mut dependencies = lines[head + 1..].iter().take_while(|line| !line.starts_with('['));
     let labrt = dependencies
         .position(|line| line.trim() == "labrt.workspace = true" && line.ends_with('\n'));

@@ -1,4 +1,4 @@
-//! Finds the names of a student that an update makes ambiguous.
+//! Finds the names in a student's code that an update of the lab makes ambiguous.
 //!
 //! A grading resolves them in its own copy (`own_names.rs`, `own_methods.rs`). At home, only
 //! the student may change the sources, so the update says which file needs a change.

@@ -1,7 +1,9 @@
-//! A submission's own methods next to those that `labapi::Raft` has gained since.
+//! Resolves clashes between a submission's own methods and those that `labapi::Raft` has gained
+//! since the first release.
 //!
-//! A new method of the trait can make a student's call ambiguous, or take the call for itself. Such code
-//! must keep working, so the grader then builds a copy in which the student's method has another name.
+//! A new trait method can make a student's call ambiguous, or be called in place of the student's
+//! method. Such code must keep working, so the grader then builds a copy in which the student's
+//! method has another name.
 
 use super::own_names::tokens;
 use super::rewrite::{Rewrite, Rewritten};
@@ -13,8 +15,8 @@ use crate::students::intake::Sources;
 pub(super) const ADDED_METHODS: [&str; 5] =
     ["transfer_leadership", "confirm_read", "make_with_voters", "change_voters", "voters_at"];
 
-/// Builds `sources`, or their renamed copy if the lab's methods are in the way. A solution of lab 5
-/// keeps its names, because its copy does not compile.
+/// Builds `sources`, or a copy with renamed methods if they clash with the lab's. A solution of lab
+/// 5 keeps its names: it implements the trait's methods, so its renamed copy does not compile.
 pub(crate) fn build<T>(
     sources: &Sources,
     build: impl Fn(&Sources) -> Result<Rewritten<T>, NotBuilt>,
@@ -30,7 +32,8 @@ pub(crate) fn build<T>(
         return original;
     }
     match (build(&copy), &original) {
-        // The copy has only a broken service left, which must not cost the other parts.
+        // The renaming helped, and only a service still fails. Return that error, so that the other
+        // parts can be graded.
         (Err(NotBuilt::DoesNotCompile(left)), Err(NotBuilt::DoesNotCompile(before)))
             if !left.crates.contains(BASE) && left.crates != before.crates =>
         {
@@ -56,7 +59,8 @@ fn clashing(sources: &Sources) -> impl Iterator<Item = &'static str> {
     ADDED_METHODS.into_iter().filter(|name| sources.files.values().any(|text| defines(text, name)))
 }
 
-/// Appends `_` to each of these names. No line moves.
+/// Returns a copy of `sources` in which each clashing name ends with `_`. Line numbers stay the
+/// same.
 fn renamed(sources: &Sources) -> Sources {
     let mut copy = sources.clone();
     for name in clashing(sources) {

@@ -1,8 +1,10 @@
-//! A submission's own names next to those that the lab has added since.
+//! Resolves clashes between a submission's own names and those that the lab has added since the
+//! first release.
 //!
-//! With `use labrt::*`, each new public item of labrt can make a name of the student ambiguous. Such
-//! code must keep compiling, so its own name wins: in the grader's copy, the glob imports a module that
-//! has all items of the lab's crate but that one. A path such as `labrt::watch!` still finds the lab's.
+//! With `use labrt::*`, each new public item of labrt can make a student's name ambiguous. Such
+//! code must keep compiling, so the student's name wins. In the grader's copy, the glob imports a
+//! *stand-in*: a module that re-exports all items of the lab's module except that one. A path such
+//! as `labrt::watch!` still finds the lab's item.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
@@ -18,10 +20,10 @@ use crate::students::intake::Sources;
 
 /// The crates of the lab that a submission can import from.
 pub(super) const LAB_CRATES: [&str; 4] = ["labapi", "labgob", "labrpc", "labrt"];
-/// The module in a student's crate that has the stand-ins for them.
+/// The module with the stand-ins, which the grader appends to a student's crate.
 const MODULE: &str = "__lab_without_own_names";
 
-/// Builds the copy of a submission, and hides the lab's names that are in the way.
+/// Builds the copy of a submission, and hides the lab's names that clash with the student's.
 pub(crate) struct OwnNames<'a> {
     sources: &'a Sources,
     folder: &'a Path,
@@ -31,7 +33,7 @@ pub(crate) struct OwnNames<'a> {
 }
 
 impl<'a> OwnNames<'a> {
-    /// For the workspace in `folder`, which has `sources`.
+    /// `folder` is the copy of the workspace that contains `sources`.
     pub(crate) fn new(sources: &'a Sources, folder: &'a Path) -> Self {
         OwnNames { sources, folder, hidden: BTreeMap::new(), rewrites: Vec::new() }
     }
@@ -87,8 +89,8 @@ pub(super) fn globbed_crates(text: &str) -> Vec<String> {
     globs(text).into_iter().filter_map(|(_, path)| path.into_iter().next()).collect()
 }
 
-/// Lets each glob of a lab's module in `text` import a stand-in. Adds the module to `paths`; its
-/// place there is the number of the stand-in. Every line keeps its number.
+/// Redirects each glob import of a lab module in `text` to a stand-in. Appends the module's path to
+/// `paths`, where its index is the number of the stand-in. Line numbers stay the same.
 fn redirect_globs(text: &mut String, paths: &mut Vec<Vec<String>>) {
     for (place, path) in globs(text).into_iter().rev() {
         let line_breaks = "\n".repeat(text[place.clone()].matches('\n').count());
@@ -99,7 +101,8 @@ fn redirect_globs(text: &mut String, paths: &mut Vec<Vec<String>>) {
     }
 }
 
-/// The paths into the lab's crates that `::*` follows, or a list with `*` in it, each with its place.
+/// Finds the glob imports from the lab's crates: paths followed by `::*`, or by a list that
+/// contains `*`. Returns the byte range and the segments of each path.
 fn globs(text: &str) -> Vec<(Range<usize>, Vec<String>)> {
     let (places, words): (Vec<Range<usize>>, Vec<&str>) = tokens(text).into_iter().unzip();
     let mut found = Vec::new();
@@ -143,7 +146,7 @@ fn has_star(words: &[&str]) -> bool {
     false
 }
 
-/// The tokens of `text` with their places, without spaces and comments.
+/// The tokens of `text` with their byte ranges, without whitespace and comments.
 pub(super) fn tokens(text: &str) -> Vec<(Range<usize>, &str)> {
     let mut tokens = Vec::new();
     let mut start = 0;

@@ -1,8 +1,9 @@
-//! The report of a rewrite. Without it, code could fail at home and silently pass in a grading.
+//! Describes a rewrite of a submission for its report. Without this remark, code could fail on the
+//! student's machine and silently pass in a grading.
 
 use std::fmt;
 
-/// Stored remarks are recognised by this beginning, so it must not change.
+/// The grader recognises the remarks in stored reports by this prefix, so it must not change.
 const PREFIX: &str = "compatibility: ";
 
 /// A change in the grader's copy of a submission.
@@ -14,7 +15,7 @@ pub(crate) enum Rewrite {
     },
     /// All crates were built without `log`, to show that a forbidden name is the student's own.
     OwnLogLevel,
-    /// The globs of this crate did not import the lab's item.
+    /// The lab's item `name` was hidden from the glob imports of this crate.
     HiddenName {
         krate: String,
         name: String,

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use toml_edit::{DocumentMut, Item, TomlError};
 
-/// The same file with only these parts, and without the folder of the hidden tests.
+/// Returns the points file `text` with only these `parts`, and without the key `hidden`.
 pub(crate) fn with_parts(text: &str, parts: &BTreeSet<String>) -> Result<String, TomlError> {
     let mut file: DocumentMut = text.parse()?;
     file.remove("hidden");

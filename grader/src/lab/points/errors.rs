@@ -11,8 +11,8 @@ pub(super) fn fraction_in(value: &str) -> Option<&str> {
     if value.contains('\n') { None } else { fraction }
 }
 
-/// The file and the line at this offset of `text`. From each offset in `appended`, the text is that of
-/// a further file.
+/// The file and the line number at `offset` in `text`. The text is the file at `path`, followed by
+/// the files in `appended`, each of which begins at its offset.
 pub(super) fn place<'a>(
     path: &'a Path,
     text: &str,

@@ -15,10 +15,10 @@ use crate::error::{GradeError, Indented};
 use crate::lab::{optional, own_scenarios, student_crates, test_crates};
 use crate::sandbox::Limits;
 
-/// The checked contents of the file: the points add up, and so do the weights.
+/// A validated points file: the points of each part add up, and so do the clock weights.
 #[derive(Debug)]
 pub(crate) struct Grading {
-    /// The path in messages.
+    /// The path that messages show.
     path: PathBuf,
     pub(crate) text: String,
     pub(crate) file: File,
@@ -31,12 +31,12 @@ pub(crate) struct Grading {
 #[derive(Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct File {
-    /// The folder of the hidden tests, from the folder of this file.
+    /// The folder of the hidden tests, relative to the folder of this file.
     hidden: Option<PathBuf>,
     /// Whether a failure under the virtual clock cancels the runs under the real one.
     #[serde(default)]
     pub(crate) real_only_if_virtual_passes: bool,
-    /// The points that the minor failures of one rule cost at most.
+    /// The maximum number of points that the minor failures of one rule can cost.
     pub(crate) minor_cap: Option<u32>,
     /// How many runs each test has if no flag says otherwise.
     pub(crate) runs: PerClock<NonZeroU32>,
@@ -81,8 +81,8 @@ pub(crate) struct RunLimits {
 
 impl RunLimits {
     pub(crate) fn of(&self, clock: Clock) -> Limits {
-        // Most tasks are threads: under the real clock, each waiting call has one. Under the
-        // virtual clock a single thread carries all of them.
+        // Most tasks are threads. Under the real clock, each waiting call has its own thread. Under
+        // the virtual clock, a single thread runs all of them.
         let (wall_s, cpu_s, tasks) = match clock {
             Clock::Virtual => (self.virtual_wall_s, self.virtual_cpu_s, 512),
             Clock::Real => (self.real_wall_s, self.real_cpu_s, 8192),
@@ -128,7 +128,7 @@ pub(crate) struct Part {
     pub(crate) title: String,
     points: Spanned<u32>,
     pub(crate) curve: Curve,
-    /// The crate that its tests need, for a part that the lab itself does not have.
+    /// The student crate that the part's tests need. This is for parts that an instructor adds.
     #[serde(rename = "crate")]
     krate: Option<Spanned<String>>,
     runs: Option<PerClock<NonZeroU32>>,
@@ -154,7 +154,7 @@ pub(crate) enum Curve {
 #[serde(from = "TestEntry")]
 pub(crate) struct Test {
     pub(crate) points: u32,
-    /// How long it takes under the real clock. The longest tests start first.
+    /// How long the test takes under the real clock. The longest tests start first.
     pub(crate) real_time: Duration,
 }
 
@@ -175,7 +175,7 @@ impl From<TestEntry> for Test {
     }
 }
 
-/// The place of the project's own file.
+/// The path of the lab's own points file, relative to the workspace root.
 pub(crate) const FILE: &str = "tests/grading.toml";
 
 impl Grading {
@@ -193,7 +193,7 @@ impl Grading {
         Grading::of_text(path, shown, text)
     }
 
-    /// Checks the text that the file at `path` has, or once had.
+    /// Parses and checks `text`, which is the current or an earlier content of the file at `path`.
     pub(crate) fn of_text(path: &Path, shown: &Path, text: String) -> Result<Self, GradeError> {
         let mut grading = Grading::parse(shown, text, Vec::new())?;
         let folder = path.parent().unwrap_or(Path::new(""));
@@ -201,8 +201,8 @@ impl Grading {
         Ok(grading)
     }
 
-    /// Adds the parts in the `grading.toml` of the hidden tests. They are in `folder`, or where the
-    /// main file says.
+    /// Adds the parts in the `grading.toml` of the hidden tests. That file is in `folder`, or else
+    /// in the folder that the main file names.
     pub(crate) fn with_hidden(self, folder: Option<&Path>) -> Result<Self, GradeError> {
         let hidden = folder.map(Path::to_owned).or(self.hidden.clone());
         let path = hidden.as_ref().map(|folder| folder.join("grading.toml"));
@@ -292,7 +292,7 @@ impl Grading {
         let sum: u64 = tests.values().map(|test| u64::from(test.get_ref().points)).sum();
         let declared = u64::from(*points.get_ref());
         if declared == 0 || sum == declared {
-            return Ok(()); // 0 points switch a part's scoring off, whatever its tests say
+            return Ok(()); // a part with 0 points is not scored, whatever points its tests have
         }
         let what = format!(
             "the points of part {name} add up to {sum}, and `points` of that part says {declared}"
@@ -389,7 +389,7 @@ impl Grading {
         })
     }
 
-    /// The percentages for one day late, for two days, and so on.
+    /// The deductions in percent for one day late, for two days, and so on.
     pub(crate) fn late_policy(&self) -> Option<&[u32]> {
         Some(&self.late()?.percent_off)
     }

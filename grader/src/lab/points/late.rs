@@ -8,11 +8,13 @@ use serde::{Deserialize, Serialize};
 #[derive(Clone, Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct LatePolicy {
-    /// For one day, two days, and so on. The last number is for all later days.
+    /// The deductions for one day late, two days, and so on. The last one also applies to all later
+    /// days.
     pub(crate) percent_off: Vec<u32>,
     #[serde(default)]
     grace_minutes: u32,
-    /// For uploads whose names have a time. It is a text, or a date of TOML.
+    /// The deadline for uploads whose file names contain a time. It is a string or a TOML
+    /// date-time.
     deadline: Option<toml::Value>,
 }
 
@@ -31,7 +33,7 @@ impl fmt::Display for LatePenalty {
 }
 
 impl LatePenalty {
-    /// The penalty under a policy with these percentages.
+    /// The penalty for `days` days late, under a policy that deducts these `percents`.
     pub(crate) fn new(days: u32, percents: &[u32]) -> Self {
         let percent_off = percents.iter().take(days as usize).next_back();
         LatePenalty { days, percent_off: percent_off.copied().unwrap_or(0) }
@@ -63,7 +65,8 @@ impl LatePolicy {
         Some((local_time(time)? - self.deadline()?).num_seconds().try_into().unwrap_or(0))
     }
 
-    /// The first day begins after the grace period.
+    /// Converts seconds late to days late, rounding up. The first day begins after the grace
+    /// period.
     pub(crate) fn days(&self, seconds_late: u64) -> u32 {
         let seconds = seconds_late.saturating_sub(60 * u64::from(self.grace_minutes));
         seconds.div_ceil(86_400).try_into().unwrap_or(u32::MAX)
