@@ -20,14 +20,15 @@ pub enum BaseSolution {
     /// The reference of labs 1 to 4.
     #[default]
     Plain,
-    /// The same with the files in [`EXTENDED_FOLDER`].
+    /// The plain reference, overlaid with the files in [`EXTENDED_FOLDER`].
     Extended,
     /// The extended reference with joint consensus.
     Joint,
 }
 
 impl BaseSolution {
-    /// Makes `changes` in this solution. Returns each file that differs from the workspace at `root`.
+    /// Applies `changes` to this solution. Returns each file that differs from the workspace at
+    /// `root`.
     ///
     /// # Errors
     /// If a file cannot be read, or if a change does not match.

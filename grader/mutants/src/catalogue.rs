@@ -13,10 +13,10 @@ use crate::{BaseSolution, Change};
 #[derive(Clone, Debug, Default, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 pub struct Catalogue {
-    /// In the order of the files' names, and then in the order of the file.
+    /// The ways to break a rule, ordered by file name, and then by their position in the file.
     #[serde(rename = "break")]
     pub breaks: Vec<Break>,
-    /// In the same order.
+    /// The correct designs, in the same order.
     #[serde(rename = "variant")]
     pub variants: Vec<Variant>,
 }
@@ -31,7 +31,7 @@ pub struct Break {
     pub mistake: String,
     /// Why there is no mutant, if there is none.
     pub reason: Option<String>,
-    /// The changes that make the bug in the reference.
+    /// The mutants that have this bug.
     #[serde(default, rename = "mutant")]
     pub mutants: Vec<Mutant>,
 }
@@ -40,7 +40,7 @@ pub struct Break {
 #[derive(Clone, Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Mutant {
-    /// The break's id; a second mutant of the same break has a number behind it: `E5b2`.
+    /// The ID of the `Break`. Further mutants of the same bug append a number: `E5b2`.
     pub name: String,
     /// The visible result, as a sentence.
     pub shows: String,
@@ -52,10 +52,10 @@ pub struct Mutant {
     /// Whether the bug is a panic, which needs no check.
     #[serde(default)]
     pub panics: bool,
-    /// The solution that it changes.
+    /// The solution that the mutant is based on.
     #[serde(default)]
     pub base: BaseSolution,
-    /// The changes to it.
+    /// The changes that add the bug to that solution.
     #[serde(rename = "change")]
     pub changes: Vec<Change>,
 }
@@ -70,15 +70,17 @@ pub struct Variant {
     pub differs: String,
     /// How its messages differ, as a sentence.
     pub wire: String,
-    /// The tests that may fail it, each with the documented limit that this design exceeds.
+    /// The tests that this variant may fail, each with the documented limit that its design
+    /// exceeds.
     #[serde(default)]
     pub exempt: BTreeMap<String, String>,
-    /// The reason why it may have minor failures. They must all share one cap.
+    /// Why this variant may have minor failures, if it may. They must all share one cap on their
+    /// penalty.
     pub minor: Option<String>,
-    /// The solution that it changes.
+    /// The solution that the variant is based on.
     #[serde(default)]
     pub base: BaseSolution,
-    /// The changes to it.
+    /// The changes that turn that solution into the variant.
     #[serde(default, rename = "change")]
     pub changes: Vec<Change>,
 }
@@ -125,7 +127,7 @@ pub fn rule_of(id: &str) -> &str {
     id.get(..1 + digits).unwrap_or(id)
 }
 
-/// The TOML files of a folder, except for the manifest, by name.
+/// The TOML files of a folder, except for `Cargo.toml`, sorted by name.
 fn files(folder: &Path) -> Result<Vec<PathBuf>, CatalogueError> {
     let entries = fs::read_dir(folder).and_then(Iterator::collect::<io::Result<Vec<_>>>);
     let entries = entries.map_err(|error| unreadable(folder, &error))?;

@@ -20,7 +20,7 @@ pub struct Change {
     pub replace: String,
 }
 
-/// Makes `changes`, one after another, in the sources of the workspace at `root`. Returns the new
+/// Applies `changes`, one after another, to the sources of the workspace at `root`. Returns the new
 /// text of each changed file, and writes nothing.
 ///
 /// # Errors
@@ -29,7 +29,8 @@ pub fn apply(changes: &[Change], root: &Path) -> Result<BTreeMap<String, String>
     apply_after(BTreeMap::new(), changes, root)
 }
 
-/// Like [`apply`], after these `texts` have replaced their files.
+/// Like [`apply`], but takes a file from `texts` if it is there. The result includes all of
+/// `texts`.
 pub(crate) fn apply_after(
     mut texts: BTreeMap<String, String>,
     changes: &[Change],
@@ -54,8 +55,8 @@ pub(crate) fn apply_after(
     Ok(texts)
 }
 
-/// This text comes before the modules of a crate, and replaces the macros of the same names. The
-/// compiler still checks their arguments, but they do nothing.
+/// Macros that shadow the assertion macros if they come before the modules of a crate. The compiler
+/// still checks their arguments, but they do nothing.
 const SHADOWS: &str = "\
 #[allow(unused_macros)]
 macro_rules! assert { ($($tokens:tt)*) => { if false { ::core::assert!($($tokens)*); } }; }

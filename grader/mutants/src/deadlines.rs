@@ -1,4 +1,4 @@
-//! Correct solutions that are not finished, each with the tests of its deadline.
+//! Correct but unfinished solutions, each with the tests that it must pass at its deadline.
 
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
@@ -22,7 +22,7 @@ pub struct Unfinished {
     pub about: String,
     /// The parts and tests that it must pass.
     pub due: Vec<String>,
-    /// The folders whose files go onto the skeletons, in this order.
+    /// The folders whose files are copied over the skeletons, in this order.
     #[serde(default)]
     pub overlays: Vec<PathBuf>,
     /// The changes to the reference, if it has no overlays.
@@ -36,7 +36,7 @@ struct File {
     solution: Vec<Unfinished>,
 }
 
-/// The edits of an overlay in the files of earlier ones.
+/// An overlay's `changes.toml`: its changes to the files of earlier overlays.
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 struct Edits {

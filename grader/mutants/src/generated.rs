@@ -1,4 +1,4 @@
-//! Mutants that nobody chose: those that `cargo mutants --list --json` describes.
+//! Automatically generated mutants, read from the output of `cargo mutants --list --json`.
 
 use std::collections::BTreeMap;
 use std::fs;
@@ -15,9 +15,10 @@ pub const HARMLESS_FILE: &str = "selftest/harmless.toml";
 /// The reference solution with one operator or one function body replaced.
 #[derive(Clone, Debug)]
 pub struct Generated {
-    /// The crate, the file, and a number that counts in that file: `raft.log.17`.
+    /// The crate, the file, and the mutant's number within that file: `raft.log.17`.
     pub name: String,
-    /// The change in words. It has no line, so it stays the same while other code changes.
+    /// A description of the change. It has no line number, so it stays the same while other code
+    /// changes.
     pub what: String,
     /// The reason why it may pass all tests, if it may.
     pub harmless: Option<String>,
@@ -28,7 +29,7 @@ pub struct Generated {
 /// An element of the list that `cargo mutants` prints.
 #[derive(Deserialize)]
 struct Listed {
-    /// `FILE:LINE:COLUMN: WORDS`
+    /// `FILE:LINE:COLUMN: DESCRIPTION`
     name: String,
     package: String,
     file: String,
@@ -42,7 +43,7 @@ struct Span {
     end: Position,
 }
 
-/// Lines and characters count from 1.
+/// A position in a file. Lines and columns count from 1, and a column is a character.
 #[derive(Clone, Copy, Deserialize)]
 struct Position {
     line: usize,
@@ -79,7 +80,7 @@ impl Generated {
         for mutant in listed {
             let text = mutant.name.split_once(": ").map_or(&*mutant.name, |(_, text)| text);
             let mut what = format!("{}: {text}", mutant.file);
-            // A function can have the same operator twice.
+            // A function can have the same operator twice, so number the repeated descriptions.
             if let repeat @ 2.. = count(&mut with_description, &what) {
                 what = format!("{what} ({repeat})");
             }
@@ -117,7 +118,7 @@ impl Position {
     }
 }
 
-/// For each harmless mutant, the reason.
+/// Maps the description of each harmless mutant to the reason why it is harmless.
 fn reasons(root: &Path) -> Result<BTreeMap<String, String>, CatalogueError> {
     let file: HarmlessFile = toml::from_str(&read(&root.join(HARMLESS_FILE))?)
         .map_err(|error| CatalogueError(format!("`{HARMLESS_FILE}` is malformed: {error}")))?;
@@ -128,7 +129,7 @@ fn reasons(root: &Path) -> Result<BTreeMap<String, String>, CatalogueError> {
     Ok(reasons)
 }
 
-/// Counts `key`, and returns how often it has come so far.
+/// Increments the count of `key`, and returns the new count.
 fn count(counts: &mut BTreeMap<String, usize>, key: &str) -> usize {
     let count = counts.entry(key.to_owned()).or_default();
     *count += 1;

@@ -6,7 +6,7 @@ use lab_record::{LETTERS, Letter, lab_page};
 
 use crate::{Break, Catalogue};
 
-/// The path of the page. Its links start there.
+/// The path of the page. Its links are relative to this path.
 pub const GUIDE_FILE: &str = "docs/mistakes.md";
 
 const HEAD: &str = "\

@@ -1,4 +1,5 @@
-//! The changes with which a mutant shows its real state and messages, for an audit of its failures.
+//! Probes: changes that make a mutant report its real state and messages. An audit compares those
+//! with what the failure reports claim.
 
 use std::collections::BTreeMap;
 use std::path::Path;
@@ -16,7 +17,7 @@ struct File {
 
 #[derive(Deserialize)]
 struct Probe {
-    /// It is only for mutants whose file has this text.
+    /// The probe applies only if the mutant's version of the file contains this text.
     #[serde(default)]
     only_with: String,
     #[serde(flatten)]

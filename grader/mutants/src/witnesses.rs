@@ -1,4 +1,5 @@
-//! The runs that show that latent violations turn into harm.
+//! Witnesses: recorded runs which show that a latent violation can lead to harm, an observable
+//! failure.
 
 use std::collections::BTreeMap;
 use std::path::Path;
@@ -8,7 +9,7 @@ use serde::Deserialize;
 use crate::Change;
 use crate::catalogue::{CatalogueError, parse};
 
-/// The file of all witnesses, from the root of the workspace.
+/// The file of all witnesses, relative to the workspace root.
 pub const WITNESSES_FILE: &str = "selftest/witnesses.toml";
 
 /// A mutant whose one bug causes some latent violations, and also harm.
@@ -17,7 +18,7 @@ pub const WITNESSES_FILE: &str = "selftest/witnesses.toml";
 pub struct Witness {
     /// The name of the mutant.
     pub mutant: String,
-    /// Its changes to the reference, if the catalogue does not have it.
+    /// The mutant's changes to the reference. Empty if the catalogue has the mutant.
     #[serde(default, rename = "change")]
     pub changes: Vec<Change>,
     /// A run in which it does harm.
