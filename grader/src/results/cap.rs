@@ -6,7 +6,8 @@ use lab_record::shared_caps;
 
 use super::test_report::TestReport;
 
-/// Gives back the points beyond `cap` for each rule. The first tests pay, so that whole points stay whole.
+/// Limits the cost of the minor failures of each rule to `cap` points, and gives back the rest. The
+/// earliest tests bear the whole cost, so that it is not split into fractions of points.
 pub(super) fn apply(tests: &mut [&mut TestReport], cap: u32) {
     let mut failures = Vec::new();
     let mut places = Vec::new();

@@ -1,4 +1,4 @@
-//! Sorts the failures of a submission by their causes, so that one bug reads as one bug.
+//! Groups the failures of a submission by cause, so that a report shows each bug once.
 
 use std::collections::BTreeSet;
 
@@ -10,14 +10,14 @@ use crate::run::report::RunReport;
 use crate::run::verdict::clean;
 use crate::support::text::number;
 
-/// The failures that `lab_record::causes` puts together, with their penalties.
+/// The failures that `lab_record::causes` attributes to one bug, and the points that they cost.
 pub(crate) struct Cause<'a> {
     title: String,
     /// The clearest failure. One that can have a picture is preferred.
     pub(crate) example: &'a RunReport,
-    /// The tests that have failed for it. Any of them may hide a second bug.
+    /// The tests that failed for this cause. Any of them may hide a second bug.
     pub(crate) costs: Vec<Cost<'a>>,
-    /// Its other symptoms: the title and the clearest failure of each.
+    /// The other symptoms of this cause, each with its title and its clearest failure.
     consequences: Vec<(String, &'a RunReport)>,
 }
 
@@ -26,7 +26,8 @@ pub(crate) struct Cost<'a> {
     pub(crate) test: &'a TestReport,
     pub(crate) first: &'a RunReport,
     pub(crate) run_count: usize,
-    /// If the test failed for several causes, they share its lost points by their numbers of runs.
+    /// The points lost. If the test failed for several causes, each cause gets a share in
+    /// proportion to its number of failed runs.
     pub(crate) points: f64,
 }
 
@@ -46,7 +47,7 @@ impl Cause<'_> {
         clean(&self.title)
     }
 
-    /// One line for each other symptom that may follow from it.
+    /// One line for each other symptom that may follow from this cause.
     pub(crate) fn consequences(&self) -> impl Iterator<Item = String> {
         self.consequences
             .iter()
@@ -96,6 +97,7 @@ impl Report {
                 consequences: consequences.collect(),
             });
         }
+        // The sorts are stable, so the second one decides first, and the points break its ties.
         causes.sort_by(|one, other| other.points().total_cmp(&one.points()));
         causes.sort_by_key(|it| (it.example.minor().is_some(), !it.example.failure().is_safety));
         causes
@@ -120,7 +122,7 @@ impl Report {
         runs
     }
 
-    /// The reason why tests have points although they have failed, if any has.
+    /// A sentence that explains why failed tests keep points. `None` if the cap waived no points.
     pub(crate) fn why_points_are_waived(&self) -> Option<String> {
         let waived: f64 = self.tests().map(|test| test.points_waived).sum();
         let points = |points: f64| counted(number(points), "point", "points");
@@ -149,8 +151,8 @@ impl Report {
         unchecked
     }
 
-    /// The remarks about its files, and the checks that the harness could not do, whatever the
-    /// verdicts are: one line for each.
+    /// One line for each remark about the submission's files, and for each check that the harness
+    /// could not do. These lines do not depend on the verdicts.
     pub(crate) fn all_remarks(&self) -> impl Iterator<Item = String> {
         let checks_off = self.notes().into_iter().filter(|it| matches!(it, Note::ChecksOff { .. }));
         self.remarks.iter().cloned().chain(checks_off.map(|note| clean(&note.to_string())))

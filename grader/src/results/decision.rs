@@ -6,16 +6,16 @@ use serde::Serialize;
 
 use crate::students::intake::shown;
 
-/// Its field names are those of the JSON results.
+/// An instructor's overrides for one student. The field names are those of the JSON results.
 #[derive(Clone, Debug, Default, PartialEq, Serialize)]
 pub(crate) struct Decision {
     pub(crate) grade: Option<Ruling>,
-    /// The name of the file that counts.
+    /// The file name of the upload to grade, if the instructor chose one.
     pub(crate) attempt: Option<String>,
     pub(crate) days_late: Option<u32>,
     #[serde(rename = "dropped")]
     pub(crate) is_dropped: bool,
-    /// No file for a student has it.
+    /// The reasons, separated by `; `. The reports for students never show them.
     pub(crate) reason: String,
 }
 
@@ -28,17 +28,18 @@ pub(crate) enum Ruling {
     Excused,
 }
 
-/// The grade that a decision is about.
+/// Identifies the grade that a decision applies to: one student at one deadline.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) struct Subject {
-    /// The name of the student's results.
+    /// The name of the student's results folder.
     pub(crate) name: String,
     /// A deadline of a term. Empty for the folder's own grade.
     pub(crate) deadline: String,
 }
 
 impl Decision {
-    /// The reasons that the grader writes. It takes back only decisions that have them.
+    /// The reasons in the rows that the grader adds itself. The grader withdraws only decisions
+    /// that have one of these reasons.
     pub(crate) const ENTERED: &str = "entered on the learning platform";
     pub(crate) const NAMED: &str = "attempt named in a command";
 
@@ -63,14 +64,15 @@ impl Decision {
         self.days_late.is_some() || self.is_fixed() || self.is_dropped
     }
 
-    /// Whether both answer the same question.
+    /// Whether both decisions set the grade, the attempt, or the days late.
     pub(super) fn overlaps(&self, other: &Decision) -> bool {
         (self.grade.is_some() && other.grade.is_some())
             || (self.attempt.is_some() && other.attempt.is_some())
             || (self.days_late.is_some() && other.days_late.is_some())
     }
 
-    /// Both decisions. If they overlap, `later` counts; an adjustment adds to what there is.
+    /// Combines two decisions. Where they overlap, `later` wins, except that a later adjustment is
+    /// added to earlier points or to an earlier adjustment.
     pub(super) fn and(mut self, later: &Decision) -> Self {
         self.grade = match (self.grade, later.grade) {
             (Some(Ruling::Points(points)), Some(Ruling::Adjustment(more))) => {

@@ -5,7 +5,7 @@ use crate::students::intake::Upload;
 use crate::support::text::{decimal, folded, letters};
 
 impl Report {
-    /// The value of the roster in this column; empty if there is none.
+    /// The student's cell in this column of the roster; empty if there is none.
     pub(crate) fn enrolled(&self, column: &str) -> &str {
         let cell = self.roster.iter().find(|cell| cell.column == column);
         cell.map_or("", |cell| &cell.value)
@@ -29,7 +29,8 @@ impl Report {
         self.student.as_ref().and_then(|student| student.name.as_ref()).unwrap_or(&self.submission)
     }
 
-    /// Releases before 0.4.0 stored the days only with a penalty, or as a cell of the roster.
+    /// The days late according to the roster. Releases before 0.4.0 stored them only in a penalty
+    /// or in a roster cell, so those are the fallbacks.
     pub(crate) fn days_late(&self) -> Option<u32> {
         let cell = self.roster.iter().find(|cell| letters(&cell.column) == "dayslate");
         let of_cell = cell.and_then(|cell| decimal(&cell.value)).map(|days| days.ceil() as u32);

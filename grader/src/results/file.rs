@@ -1,5 +1,5 @@
-//! The log file. It consists of JSON lines, and the grader only appends to it. So a killed command
-//! only loses the results of its last seconds.
+//! The log of runs, `runs.jsonl`. Each line is a JSON object, and the grader only appends. So a
+//! killed command loses only the results of its last seconds.
 
 use std::collections::BTreeMap;
 use std::fs::{File, OpenOptions};
@@ -24,7 +24,7 @@ use crate::support::print::remark;
 /// The version of the file. Raise it whenever the meaning of a line changes.
 const FORMAT: u32 = 2;
 pub(crate) const FILE: &str = "runs.jsonl";
-/// How long a stress run may wait until it writes down a run that passed.
+/// How long a stress run may buffer passed runs before it writes them to the log.
 const WRITE_EVERY: Duration = Duration::from_secs(2);
 
 #[derive(Serialize, Deserialize)]
@@ -33,7 +33,7 @@ enum Line {
     /// The first line, and any later one that replaces it.
     Head(Box<Head>),
     Run(Box<LoggedRun>),
-    /// Runs of a stress run that passed: for each test, spans of seeds.
+    /// The passed runs of a stress run: for each test, ranges of seeds.
     Passed {
         seeds: BTreeMap<String, Vec<Span>>,
     },
@@ -41,7 +41,7 @@ enum Line {
     NotPassed(Box<NotPassed>),
 }
 
-/// The facts that are the same for all runs in a file.
+/// The header of a log: the facts that are the same for all its runs.
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
 pub(crate) struct Head {
     pub(crate) format: u32,
@@ -51,13 +51,14 @@ pub(crate) struct Head {
     /// Identifies the code that ran: a hash of the battery. For a submission, the hash covers
     /// everything that its results depend on, except its own sources.
     pub(crate) build: String,
-    /// For a submission: a hash of each thing that `build` covers, to name the one that has changed.
+    /// For a submission: a hash of each input of `build`, so that a message can name the input that
+    /// has changed.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub(crate) settings: BTreeMap<String, String>,
     pub(crate) platform: String,
     /// The clock of a stress run.
     pub(crate) clock: Option<Clock>,
-    /// Whether a stress run has optimised its battery. `None` if it has built none.
+    /// Whether a stress run built its battery with optimisation. `None` if it built no battery.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) is_optimised: Option<bool>,
     /// The `--trials` of a stress run.
@@ -86,7 +87,8 @@ pub(crate) struct Head {
     pub(crate) is_scored: bool,
 }
 
-/// A run, with its test; and the folder with its other files, as a path from the folder of the log.
+/// A run as the log stores it. `kept` is the folder with the run's other files, relative to the
+/// folder of the log.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub(crate) struct LoggedRun {
     pub(crate) test: String,
@@ -110,7 +112,7 @@ impl Head {
             path: battery.to_owned(),
             why: source.to_string(),
         })?;
-        // It distinguishes builds, and need not stop attacks.
+        // The hash only has to tell builds apart, so it need not be cryptographic.
         let build = format!("{:08x}{:08x}", crc32fast::hash(&bytes), bytes.len());
         Ok(Head { clock: Some(clock), framework_hash, ..Head::new(build) })
     }
@@ -126,7 +128,7 @@ impl Head {
         }
     }
 
-    /// The head for a report of format 1, which does not say on which build it depends.
+    /// The head for a report of format 1, which does not record its build.
     fn of_scored(report: Report) -> Self {
         Head {
             format: FORMAT,
@@ -154,14 +156,15 @@ impl Head {
         text
     }
 
-    /// Whether runs under this head count under the other one too. Their points may differ.
+    /// Whether runs logged under this head are valid under `other` too. The points files may
+    /// differ.
     pub(crate) fn has_same_runs(&self, other: &Head) -> bool {
         let scored_again = Head { points: other.points.clone(), ..self.clone() };
         scored_again.check(Path::new(""), other, Path::new("")).is_ok()
     }
 
-    /// Returns an error if the results in `one`, which has this head, and in `other` cannot be
-    /// combined.
+    /// Returns an error if two sets of results cannot be combined: those at `one`, which have this
+    /// head, and those at `other`, which have `head`.
     pub(crate) fn check(&self, one: &Path, head: &Head, other: &Path) -> Result<(), GradeError> {
         let name = |head: &Head| head.report.as_ref().map(|report| report.submission.clone());
         let is_same_submission = name(self) == name(head);
@@ -219,6 +222,7 @@ impl Head {
 #[derive(Debug)]
 pub(crate) struct Log {
     pub(crate) folder: PathBuf,
+    /// The passed seeds of each test that are not written yet.
     waiting: BTreeMap<String, SeedSet>,
     written: Instant,
 }
@@ -242,11 +246,12 @@ impl Log {
 
     /// Begins the log in a folder, in place of an earlier one.
     pub(crate) fn replace(folder: &Path, head: Head) -> Result<Self, GradeError> {
-        let _ = std::fs::remove_file(folder.join(FILE)); // if it stays, `begin` says so
+        let _ = std::fs::remove_file(folder.join(FILE)); // if this fails, `begin` reports it
         Log::begin(folder, head)
     }
 
-    /// Continues the log in this folder, and ends a line that was cut off.
+    /// Opens the existing log in `folder` for appending. If its last line was cut off, this adds
+    /// the missing newline.
     pub(crate) fn go_on(folder: &Path) -> Result<Self, GradeError> {
         let path = folder.join(FILE);
         let whole = std::fs::read(&path).map_err(GradeError::not_written(&path))?;
@@ -275,7 +280,7 @@ impl Log {
         }
     }
 
-    /// Writes the entries that still wait.
+    /// Writes the buffered seeds of passed runs.
     pub(crate) fn flush(&mut self) -> Result<(), GradeError> {
         self.written = Instant::now();
         let waiting = std::mem::take(&mut self.waiting);
@@ -321,7 +326,7 @@ pub(crate) fn latest(workspace: &Path, name: &str) -> PathBuf {
     workspace.join("target").join("results").join(name)
 }
 
-/// Writes a whole log. If it cannot, it only says so: the command still shows its results.
+/// Writes a whole log. On an error it only prints a note, so the command still shows its results.
 pub(crate) fn write(folder: &Path, head: Head, runs: &[RunReport]) {
     let written = Log::replace(folder, head).and_then(|mut log| {
         runs.iter().try_for_each(|run| log.add(Entry::of(run.clone(), None)))?;

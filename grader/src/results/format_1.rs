@@ -82,7 +82,7 @@ pub(super) fn report(log: &Path) -> Result<Report, String> {
     }
     let mut report: Report = serde_json::from_value(report)
         .map_err(|error| format!("`grading.json` next to it is not a report: {error}"))?;
-    // Format 1 has this fact only in words.
+    // Format 1 records this only in the text of the message.
     report.is_incomplete = report.interrupted || report.message.starts_with("incomplete");
     if report.cgroups != "none" {
         report.cgroups = "used".to_owned();

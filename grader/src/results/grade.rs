@@ -15,7 +15,7 @@ impl Report {
         Subject { name: self.submission.clone(), deadline: self.deadline.clone() }
     }
 
-    /// The same report with a further decision.
+    /// Returns the report with `decision` applied on top of its earlier decision.
     pub(crate) fn decided(mut self, decision: &Decision) -> Self {
         if decision.is_empty() {
             return self;
@@ -30,7 +30,7 @@ impl Report {
         self
     }
 
-    /// The points that a late penalty leaves.
+    /// The points after the late penalty, but before any ruling on the grade.
     pub(crate) fn computed_points(&self) -> f64 {
         let percent = 100 - self.late.map_or(0, |late| late.percent_off);
         self.points_of_term.unwrap_or(self.score.points * f64::from(percent) / 100.0)
@@ -45,7 +45,7 @@ impl Report {
         }
     }
 
-    /// The same for a table, in which an excuse must not look like a zero.
+    /// The final points for a table. `None` for an excused student, who must not appear to have 0.
     pub(crate) fn shown_points(&self) -> Option<f64> {
         (!self.decision.is_excused()).then(|| self.final_points())
     }
@@ -58,8 +58,9 @@ impl Report {
             .then(|| self.shown_points().map_or(EXCUSED.to_owned(), number))
     }
 
-    /// The share of the final points for some tests. A loss comes from the points that they have, and a
-    /// gain goes to those that they lack.
+    /// The part of the final points that belongs to the tests with the score `tests`. A deduction
+    /// is shared in proportion to the points earned, and a bonus in proportion to the points
+    /// missed.
     pub(crate) fn final_share(&self, tests: Score) -> f64 {
         let change = self.final_points() - self.score.points;
         let lacking = |score: Score| f64::from(score.points_max) - score.points;
@@ -77,7 +78,7 @@ impl Report {
         !self.decision.is_empty() || !self.deadline_decisions.is_empty()
     }
 
-    /// Whether a term leaves out a deadline for this student.
+    /// Whether this is a term report that leaves out a deadline because the student is excused.
     pub(crate) fn has_excused_deadline(&self) -> bool {
         self.deadline_decisions.iter().any(|(_, decision)| decision.is_excused())
     }

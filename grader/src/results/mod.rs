@@ -1,14 +1,14 @@
-//! The results of the runs: each folder has one file, with a line for each run; and the scores and
-//! counts that follow from these lines.
+//! The results of the runs: a log in each folder with a line for each run, and the scores and
+//! counts that are computed from these lines.
 //!
 //! Gradings and stress runs write the same [`FILE`], and only append to it. So an interrupted
 //! command can continue where it stopped, and the grader can combine the results of many machines.
 //! A stress run has one log in its folder, `DIR/runs.jsonl`; a grading has one for each submission,
 //! `DIR/NAME/runs.jsonl`. Other commands write theirs to [`latest`]. `docs/stress.md` describes the lines.
 //!
-//! No view reads the file. [`reports`] makes a scored [`Report`] from the log of each submission in
-//! a folder of results, and [`read`] gives every run of a stress run to a [`Tally`]. Views get
-//! these.
+//! The views in `crate::reports` never read a log. They get a scored [`Report`], which [`reports`]
+//! makes from the log of each submission, or a [`Tally`], to which [`read`] passes every run of a
+//! stress run.
 
 mod cap;
 mod causes;

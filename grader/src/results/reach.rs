@@ -8,7 +8,7 @@ use lab_record::coverage::Coverage;
 /// After this many runs without a new coverage point, a test counts as exhausted.
 const QUIET_RUNS_MIN: u64 = 100;
 
-/// The runs of each randomized test. No log has these numbers, so they begin again with each command.
+/// The coverage of each randomized test. It is not logged, so each command counts from zero.
 pub(crate) type Reaches = BTreeMap<String, Reach>;
 
 /// The coverage points of some runs, and their cost.

@@ -26,8 +26,8 @@ use crate::students::student::Student;
 const FORMAT: u32 = 1;
 const INCOMPLETE: &str = "incomplete: some runs are missing, so these points can still change";
 
-/// If so many first runs of a test all fail under the virtual clock, the test gets no more. Others
-/// would hardly win a point, and a run that fails can take longer than all others together.
+/// If a test fails this many first runs under the virtual clock, its other runs are skipped. They
+/// would hardly earn a point, and one failing run can take longer than all others together.
 const HOPELESS: usize = 5;
 
 /// The results of one submission.
@@ -41,7 +41,7 @@ pub(crate) struct Report {
     pub(crate) submission: String,
     pub(crate) status: Status,
     pub(crate) message: String,
-    /// Whether runs are missing, so that the points can still change. The log tells it.
+    /// Whether runs are missing, so that the points can still change. It is derived from the log.
     #[serde(skip)]
     pub(crate) is_incomplete: bool,
     pub(crate) remarks: Vec<String>,
@@ -77,10 +77,10 @@ pub(crate) struct Report {
     /// The percentages of the late policy.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) late_policy: Option<Vec<u32>>,
-    /// A hash that tells secrets apart. Only the log has it.
+    /// A hash of the secret for the seeds. Only the log stores it.
     #[serde(skip)]
     pub(crate) secret: Option<String>,
-    /// The same for the sources.
+    /// A hash of the submission's sources. Only the log stores it.
     #[serde(skip)]
     pub(crate) sources: Option<String>,
     /// `None` for the working tree, and in results of earlier releases.
@@ -89,25 +89,27 @@ pub(crate) struct Report {
     /// A hash of the instructor's hidden tests, if there are any.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) hidden_tests: Option<String>,
-    /// For a term with a late policy or with decisions: the sum of the final grades.
+    /// For the report of a term (a semester) with late penalties or decisions: the sum of the final
+    /// grades of its deadlines.
     #[serde(skip)]
     pub(crate) points_of_term: Option<f64>,
-    /// For a term: the decisions about its deadlines, and its late uploads in words.
+    /// For a term: the decision about each deadline that has one.
     #[serde(skip)]
     pub(crate) deadline_decisions: Vec<(String, Decision)>,
+    /// For a term: a description of each deadline's upload time and lateness.
     #[serde(skip)]
     pub(crate) late_deadlines: Vec<String>,
     /// For a deadline in a term: its name.
     #[serde(skip)]
     pub(crate) deadline: String,
-    /// No log has it. It comes from the table of decisions.
+    /// The instructor's decision. It comes from `decisions.csv`, and is never stored in a log.
     #[serde(skip_deserializing, skip_serializing_if = "Decision::is_empty")]
     pub(crate) decision: Decision,
     /// The final points, if there is a decision.
     #[serde(skip_deserializing, skip_serializing_if = "Option::is_none")]
     pub(super) points_final: Option<f64>,
-    /// When the grading of a single submission began. If several were graded together, each has the
-    /// time of its own runs. `None` if the report was read from a log.
+    /// When the grading began, if this is its only submission. `None` if several were graded
+    /// together, or if the report was read from a log: `wall_s` is then the sum over its runs.
     #[serde(skip)]
     pub(crate) began: Option<Instant>,
 }
@@ -198,7 +200,7 @@ impl Report {
         self.minor_cap.unwrap_or(DEFAULT_MINOR_CAP)
     }
 
-    /// A text that is the same for two reports if equal runs give them equal points.
+    /// A key for the scoring rules: two reports with the same key get equal points for equal runs.
     pub(crate) fn scale(&self) -> String {
         let mut scale = format!("{:?}", self.weights);
         scale.extend(self.minor_cap.map(|cap| format!("cap {cap}")));
@@ -210,7 +212,7 @@ impl Report {
         scale
     }
 
-    /// The same report as before its first run.
+    /// A copy of the report with its runs removed.
     pub(crate) fn without_runs(&self) -> Self {
         let mut report = self.clone();
         let tests = report.parts.iter_mut().flat_map(|part| &mut part.tests);
@@ -230,9 +232,9 @@ impl Report {
         }
     }
 
-    /// Returns the `planned` runs that failures of `test` under the virtual clock make needless.
-    /// These do not count, even if they were done in the meantime. So the report does not depend on
-    /// the order in which runs end. A minor failure makes no run needless, because that one may show harm.
+    /// Returns the `planned` runs that are not needed because `test` failed under the virtual
+    /// clock, and drops any results that they already have. So the report does not depend on the
+    /// order in which runs end. A minor failure cancels no run, because a later run may show harm.
     pub(crate) fn leave_out<'a>(&mut self, test: &str, planned: &'a [Run]) -> Vec<&'a Run> {
         let Some(TestReport { runs, score, .. }) = self.test(test) else { return Vec::new() };
         let has_points = 0 < score.points_max;
@@ -303,7 +305,7 @@ impl Report {
         })
     }
 
-    /// Notes whether runs are missing, and says so in the message.
+    /// Records whether runs are missing, and sets the message accordingly.
     pub(crate) fn set_complete(&mut self, is_complete: bool) {
         self.is_incomplete = self.status.is_of_runs() && !is_complete;
         if self.status.is_of_runs() {
@@ -311,7 +313,7 @@ impl Report {
         }
     }
 
-    /// Whether its points are a grade: the submission was judged, and no run is open.
+    /// Whether the points are final: the submission was judged, and no run is missing or undecided.
     pub(crate) fn is_final(&self) -> bool {
         self.status.has_points() && !self.is_incomplete && self.score.points_undecided == 0.0
     }
@@ -361,8 +363,8 @@ impl Report {
     }
 }
 
-/// The exit code for many submissions: that of the worst one. It says that submissions do not
-/// compile only if none of them compiles.
+/// The worst exit code among the submissions. It is `DOES_NOT_COMPILE` only if none of them
+/// compiles.
 pub(crate) fn worst_code(reports: &[Report]) -> u8 {
     let code =
         |it: &Report| if it.decision.is_dropped { exit_code::ALL_PASSED } else { it.exit_code };

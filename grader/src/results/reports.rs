@@ -13,7 +13,7 @@ use crate::run::report::PictureLink;
 /// The folder for the pictures, in the folder of a submission's results.
 pub(crate) const PICTURES: &str = "pictures";
 
-/// The folder for the sources that were graded, in the same place.
+/// The folder for the graded sources, in the folder of a submission's results.
 pub(crate) const SOURCES: &str = "sources";
 
 /// The reports of all submissions in a folder of results, by name.

@@ -5,13 +5,13 @@ use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
 
-/// A set of seeds; each word holds 64 of them.
+/// A sparse bitset of seeds: each `u64` word holds 64 consecutive seeds.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(crate) struct SeedSet {
     words: BTreeMap<u64, u64>,
 }
 
-/// The seeds from `first` to `last`, in steps of `step`.
+/// An arithmetic progression of seeds: the first seed, the last seed, and the step.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct Span(pub(crate) u64, pub(crate) u64, pub(crate) u64);
 
@@ -54,7 +54,7 @@ impl SeedSet {
         SeedSet { words: both.collect() }
     }
 
-    /// Describes the set by spans. They are few, but there may be a shorter description.
+    /// Splits the set into spans, greedily. The result is short, but not always the shortest.
     pub(crate) fn spans(&self) -> Vec<Span> {
         let seeds = self.words.iter().flat_map(|(high, word)| {
             (0..64).filter(move |bit| word & (1 << bit) != 0).map(move |bit| (high << 6) | bit)
@@ -70,7 +70,7 @@ impl SeedSet {
         spans
     }
 
-    /// Adds the seeds of a span. Refuses a span that makes no sense.
+    /// Adds the seeds of a span. Fails if the span is backwards, too long, or has a step of 0.
     pub(crate) fn insert_span(&mut self, Span(first, last, step): Span) -> Result<(), String> {
         let is_one = step != 0 && first <= last && (last - first) / step < SPAN_MAX;
         if !is_one {

@@ -11,7 +11,7 @@ pub(crate) enum GroupKey {
         is_minor: bool,
         place: Option<String>,
     },
-    /// The logs of releases before 0.9 have no kind.
+    /// The signature text, for the logs of releases before 0.9, whose failures have no kind.
     Signature(String),
 }
 

@@ -1,4 +1,4 @@
-//! The state of a submission; most of all, whether its tests ran.
+//! The status of a submission, which above all says whether its tests ran.
 
 use serde::{Deserialize, Serialize};
 
@@ -11,7 +11,7 @@ pub(crate) enum Status {
     /// It was compiled, and its tests were run.
     Graded,
     DoesNotCompile,
-    /// It has something that no submission may have.
+    /// It broke a rule for submissions, so it gets no points.
     Refused,
     /// The machine or the framework had a problem; this is no statement about the submission.
     NotGraded,
@@ -22,7 +22,7 @@ pub(crate) enum Status {
 }
 
 impl Status {
-    /// Whether its points depend on its runs.
+    /// Whether a submission with this status gets its points from its runs.
     pub(crate) fn is_of_runs(self) -> bool {
         matches!(self, Status::NotBegun | Status::Graded)
     }

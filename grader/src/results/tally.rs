@@ -21,7 +21,7 @@ pub(crate) struct Group {
 }
 
 impl Group {
-    /// The signature of its first example.
+    /// The signature of the group's first example.
     fn title(&self) -> String {
         self.examples.first().map(|it| signature(&it.run.failure())).unwrap_or_default()
     }
@@ -43,7 +43,7 @@ pub(crate) struct Counts {
 }
 
 impl Tally {
-    /// Counts an entry of a log. Returns whether it has a new run.
+    /// Counts an entry of a log. Returns whether the entry had a run that was not counted yet.
     pub(crate) fn add(&mut self, entry: &Entry) -> bool {
         match entry {
             Entry::Run(run) => self.add_run(run),
@@ -131,7 +131,7 @@ impl Tally {
     }
 }
 
-/// The seeds that have a run with such a verdict.
+/// The seeds that have a run whose verdict satisfies `is`.
 fn union(runs: &BTreeMap<Verdict, SeedSet>, is: impl Fn(Verdict) -> bool) -> SeedSet {
     let mut union = SeedSet::default();
     runs.iter().filter(|(verdict, _)| is(**verdict)).for_each(|(_, seeds)| union.join(seeds));

@@ -1,4 +1,5 @@
-//! Joins the reports of one student at several deadlines.
+//! Combines a student's reports from several deadlines into one report for the *term*, which here
+//! means a semester and not a Raft term.
 
 use std::collections::BTreeSet;
 
@@ -11,7 +12,8 @@ use crate::students::student::Student;
 use crate::support::text::{letters, number};
 
 impl Report {
-    /// The report of a student who is not among the results of this report's deadline.
+    /// A report for a student who has no results at this report's deadline: the same tests, and no
+    /// submission.
     pub(crate) fn without_submission(&self) -> Self {
         let mut report = self.without_runs();
         report.status = Status::NotSubmitted;
@@ -37,8 +39,8 @@ impl Report {
         }
     }
 
-    /// One report of those that a student has at the deadlines. If several have a test, the last
-    /// submission counts for it.
+    /// Combines one student's reports at the `deadlines`. If several deadlines have the same test,
+    /// the last submission counts for it.
     pub(crate) fn of_term(name: String, mut deadlines: Vec<Report>) -> Self {
         let mut term = Report::empty_term(name, &deadlines);
         let shares = keep_each_test_once(&mut deadlines);
@@ -62,7 +64,7 @@ impl Report {
         term
     }
 
-    /// The facts that belong to no single deadline.
+    /// A term report without any parts, which has only the facts that span all deadlines.
     fn empty_term(name: String, deadlines: &[Report]) -> Self {
         let mut term = deadlines.last().map(Report::without_submission).unwrap_or_default();
         let listed = deadlines.iter().rfind(|report| !report.roster.is_empty());
@@ -79,7 +81,7 @@ impl Report {
         term.exit_code = worst_code(deadlines);
         term.interrupted = deadlines.iter().any(|report| report.interrupted);
         term.runs_planned = deadlines.iter().map(|report| report.runs_planned).sum();
-        // Each deadline has its own, and its table says if they are mixed.
+        // Each deadline has its own policy and secret, and its own table warns if they are mixed.
         term.late_policy = None;
         term.secret = None;
         term.deadline.clear();
@@ -87,8 +89,8 @@ impl Report {
         term
     }
 
-    /// Among deadlines with the same test, the last one with the lowest rank counts: a submission or
-    /// decided points, then an excuse, then nothing.
+    /// Ranks the deadlines that have the same test; the last one with the lowest rank counts. A
+    /// submission or decided points rank lowest, then an excuse, then no submission.
     pub(crate) fn rank_in_term(&self) -> impl Ord + use<> {
         (self.status_in_term().is_absent(), self.decision.is_excused())
     }
@@ -152,7 +154,8 @@ impl Report {
     }
 }
 
-/// Returns the final points of the tests that each deadline keeps. An excused one keeps none.
+/// Removes each test from all deadlines but the one that counts for it. Returns the final points of
+/// the tests that each deadline keeps. An excused deadline keeps none.
 fn keep_each_test_once(deadlines: &mut [Report]) -> Vec<f64> {
     let mut reports: Vec<&mut Report> = deadlines.iter_mut().rev().collect();
     reports.sort_by_key(|report| report.rank_in_term());

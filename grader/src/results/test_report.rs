@@ -18,7 +18,7 @@ pub(crate) struct TestReport {
     /// The points that its minor failures would cost without the cap.
     #[serde(skip)]
     pub(super) minor_loss: f64,
-    /// The part of them that the cap gives back. `score` includes it.
+    /// The part of `minor_loss` that the cap gives back. `score` includes it.
     #[serde(default, skip_serializing_if = "is_zero")]
     pub(crate) points_waived: f64,
     #[serde(rename = "virtual")]
@@ -26,7 +26,7 @@ pub(crate) struct TestReport {
     #[serde(rename = "real")]
     pub(crate) real_clock: Passes,
     pub(crate) runs: Vec<RunReport>,
-    /// Its crate is missing in the submission or does not compile, so it has no runs and no points.
+    /// Whether the test's crate is missing or does not compile. It then has no runs and no points.
     #[serde(default)]
     pub(crate) is_missing: bool,
     /// The errors of its crate, if that does not compile.
@@ -57,12 +57,13 @@ impl TestReport {
         // A refused submission gets no points, even if it was refused for something that it did in
         // its runs.
         let is_valid = status.is_of_runs() || status == Status::NotGraded;
-        // If there is a decision already, no test needs to run.
+        // A missing test or an invalid submission has 0 points for certain, so none are undecided.
         let is_open = !self.is_missing && is_valid;
         let share = test_share(&tallies, weights, curve);
         let points_max = f64::from(self.score.points_max);
         self.score.points = if is_valid { share.won * points_max } else { 0.0 };
         self.score.points_undecided = if is_open { share.undecided * points_max } else { 0.0 };
+        // Score again as if the minor failures had passed. The difference is what they cost.
         let forgiving = self.tallies(|run| run.minor().map_or(run.verdict, |_| Verdict::Pass));
         let minor_share = test_share(&forgiving, weights, curve).won - share.won;
         self.minor_loss = if is_valid { minor_share * points_max } else { 0.0 };

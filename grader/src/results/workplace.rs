@@ -1,4 +1,5 @@
-//! The folder in which a student is graded. The old results count until the command commits.
+//! The staging folder in which a student is graded. The student's old results stay valid until the
+//! command commits.
 
 use std::path::PathBuf;
 
@@ -10,23 +11,25 @@ use crate::support::files::{names_in, remove};
 
 pub(crate) struct Workplace {
     pub(crate) folder: PathBuf,
-    /// `None` if the student has no runs, or if they still count.
+    /// Why the student's earlier runs are no longer valid. `None` if they are, or if there are
+    /// none.
     pub(crate) change: Option<Change>,
-    /// Whether the student has results that an error of the machine must not replace.
+    /// Whether the student has earlier results, which a failure of the machine must not replace.
     pub(crate) has_results: bool,
 }
 
 /// The reasons why earlier results do not count any more.
 pub(crate) struct Change {
-    /// A sentence, if the sources are different.
+    /// A sentence that describes how the sources changed, if they did.
     pub(crate) upload: Option<String>,
-    /// Such as `the lab`, or `the secret`.
+    /// The names of the settings that changed, such as `the lab` or `the secret`.
     pub(crate) settings: Vec<String>,
 }
 
 impl Workplace {
-    /// For the results with this head, of the student `name`. It starts with the runs that still
-    /// count: those of an interrupted command, or else those of the results.
+    /// Prepares the folder in which the student `name` is graded under `head`. The folder starts
+    /// with the runs that are still valid: those of an interrupted command, or else the committed
+    /// ones.
     pub(crate) fn new(ledger: &Transaction, name: &str, head: &Head) -> Result<Self, GradeError> {
         let own = ledger.folder().join(name);
         let folder = ledger.staged(name);

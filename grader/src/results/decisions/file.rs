@@ -13,7 +13,7 @@ const HEADINGS: [&str; 8] =
 /// Only the table of a term needs this column.
 const DEADLINE: &str = "deadline";
 
-/// A spreadsheet writes its truth values in its own language.
+/// The spellings of "yes". A spreadsheet saves booleans in its user's language.
 const YES: [&str; 13] =
     ["yes", "y", "x", "1", "true", "ex", "ja", "wahr", "waar", "oui", "vrai", "verdadero", "vero"];
 const NO: [&str; 11] =
@@ -24,24 +24,25 @@ pub(super) struct Row {
     pub(super) line: usize,
     /// The student, as the instructor has typed it.
     pub(super) student: String,
-    /// The name of that student's results, once it is known.
+    /// The name of that student's results folder, once the row is matched to a student.
     pub(super) owner: Option<String>,
     /// Empty for the folder's own grade.
     pub(super) deadline: String,
     pub(super) decision: Decision,
-    /// The cells in the instructor's further columns, by their headings.
+    /// The cells in any extra columns that the instructor has added, by heading.
     pub(super) others: BTreeMap<String, String>,
-    /// Whether an earlier command has accepted it.
+    /// Whether an earlier command has accepted this row.
     pub(super) is_applied: bool,
 }
 
 impl Row {
+    /// Whether the grader added this row for a grade that was entered on the learning platform.
     pub(super) fn is_adopted(&self) -> bool {
         self.decision.has_reason(Decision::ENTERED)
     }
 
-    /// Whether both answer the same question. An adopted grade may overrule an earlier row, but
-    /// not one that the instructor has just typed.
+    /// Whether the two rows set the same thing, and neither takes precedence. An adopted grade
+    /// overrules a row that an earlier command applied, but not one that the instructor just typed.
     pub(super) fn contradicts(&self, other: &Row) -> bool {
         let overrules = |one: &Row, earlier: &Row| {
             let rest = Decision { grade: None, ..one.decision.clone() };
@@ -126,7 +127,8 @@ struct Cells<'a> {
 }
 
 impl Cells<'_> {
-    /// A dash is an empty cell, and a quote in front only keeps a spreadsheet from calculating.
+    /// The text in the column `heading`. A dash counts as empty. A leading apostrophe is removed if
+    /// it only stops a spreadsheet from reading the cell as a formula.
     fn text(&self, heading: &str) -> &str {
         match self.row.cell(self.table.column(&[&letters(heading)])) {
             "-" | "–" => "",
@@ -181,7 +183,7 @@ pub(super) fn write(rows: &[Row], is_term: bool) -> Vec<u8> {
     lines.extend(
         rows.iter().map(|row| headings.iter().map(|it| without_formula(&cell(row, it))).collect()),
     );
-    // Without the mark, Excel does not take the file for UTF-8.
+    // Without a byte order mark, Excel does not read the file as UTF-8.
     encode(&lines, Style::Csv, !lines.iter().flatten().all(|cell| cell.is_ascii()))
 }
 

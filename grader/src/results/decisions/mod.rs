@@ -1,7 +1,9 @@
-//! The table of decisions in a folder of results.
+//! The instructor's decisions in a results folder: overrides of a student's grade, attempt or
+//! lateness.
 //!
-//! The instructor edits `decisions.csv`. Each command applies it, and keeps a copy of what it has applied.
-//! `file` reads and writes the rows, `names` finds their students, and `table` joins the two.
+//! The instructor edits `decisions.csv`. Each command applies it, and keeps a copy of what it has
+//! applied. `file` reads and writes the rows, `names` finds their students, and `table` joins the
+//! two.
 
 mod file;
 mod names;

@@ -1,4 +1,4 @@
-//! The words by which a row of decisions can name a student.
+//! Finds the student that a row of `decisions.csv` refers to by an ID, a name or a file name.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -10,7 +10,7 @@ use crate::support::text::{folded, letters};
 const ID_ENDINGS: [&str; 7] =
     ["id", "number", "mail", "address", "login", "username", "identifier"];
 
-/// For each word, the names of the results that it fits.
+/// Maps each ID, name and file name to the results folders of the students who have it.
 #[derive(Default)]
 pub(crate) struct Names(BTreeMap<String, BTreeSet<String>>);
 
@@ -30,7 +30,8 @@ impl Names {
         }
     }
 
-    /// `None` unless the word fits exactly one student. The name of results outranks all other words.
+    /// The results folder of the one student that `word` refers to. If several students match, only
+    /// the name of a results folder can decide between them.
     pub(super) fn find(&self, word: &str) -> Option<&String> {
         let fitting = self.0.get(&key(word))?;
         if fitting.len() == 1 {
@@ -45,7 +46,7 @@ impl Names {
     }
 }
 
-/// `Quill, Ada` and `ada quill` have the same key, and so have `#007` and `7`.
+/// Normalises a name or an ID: `Quill, Ada` and `ada quill` get the same key, as do `#007` and `7`.
 fn key(word: &str) -> String {
     let plain = plain_id(word).replace(',', " ");
     let mut words: Vec<&str> = plain.split_whitespace().collect();

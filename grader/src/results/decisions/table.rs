@@ -1,4 +1,5 @@
-//! The decisions of a folder: which student each row is about, and changes by the grader.
+//! The decisions of a results folder: matches the rows to students, checks them, and lets the
+//! grader add and withdraw its own rows.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
@@ -18,12 +19,12 @@ use crate::students::roster::LineError;
 pub(crate) struct Decisions {
     path: PathBuf,
     rows: Vec<Row>,
-    /// The file as the instructor has saved it, unless the grader has changed a row.
+    /// The file as the instructor saved it. `None` once the grader has changed a row.
     bytes: Option<Vec<u8>>,
 }
 
 impl Decisions {
-    /// The decisions that the tables of this folder show.
+    /// Reads the decisions that the last command applied, which the folder's tables show.
     pub(crate) fn applied(folder: &Path) -> Result<Self, GradeError> {
         Decisions::applied_at(&folder.join(APPLIED))
     }
@@ -34,7 +35,8 @@ impl Decisions {
         Ok(applied)
     }
 
-    /// The same with the instructor's edits. A deleted file takes back no decision.
+    /// Reads the decisions with the instructor's edits since the last command. If `decisions.csv`
+    /// was deleted, the applied decisions still hold.
     pub(crate) fn edited(folder: &Path) -> Result<Self, GradeError> {
         let path = folder.join(DECISIONS);
         let applied = Decisions::applied(folder)?;
@@ -47,7 +49,7 @@ impl Decisions {
         }
         for row in &mut edited.rows {
             row.is_applied = applied.rows.iter().any(|it| it.has_cells_of(row));
-            // A grade that the instructor has typed over is no longer the learning platform's.
+            // Once the instructor edits an adopted grade, the row no longer counts as adopted.
             let mut earlier = applied.rows.iter().filter(|it| {
                 it.student == row.student
                     && it.deadline == row.deadline
@@ -63,7 +65,8 @@ impl Decisions {
         Ok(edited)
     }
 
-    /// The applied decisions, for a command that would lose an edit or pass over it.
+    /// Reads the applied decisions, and fails if `decisions.csv` has edits that are not applied
+    /// yet. This is for commands that would lose or ignore such edits.
     pub(crate) fn settled(folder: &Path) -> Result<Self, GradeError> {
         let applied = Decisions::applied(folder)?;
         let edited = Decisions::edited(folder)?;
@@ -105,25 +108,26 @@ impl Decisions {
         }
     }
 
-    /// Finds the students of the rows that are about this deadline.
+    /// Matches the rows for `deadline` to their students.
     pub(crate) fn bind_to(&mut self, deadline: &str, names: &Names) {
         for row in self.rows.iter_mut().filter(|row| row.deadline.eq_ignore_ascii_case(deadline)) {
             row.owner = names.find(&row.student).cloned();
-            // A namesake who joins the class must not take a decision back, so the row needs a new look.
+            // The name has become ambiguous, because a namesake joined the class. Treat the row as
+            // new, so that `check` rejects it and the decision is not silently lost.
             if row.owner.is_none() && names.has(&row.student) {
                 row.is_applied = false;
             }
         }
     }
 
-    /// The same for the lines of one table.
+    /// Matches the rows to the students of `reports`, which all belong to one deadline.
     pub(crate) fn bind(&mut self, reports: &[Report]) {
         let mut names = Names::default();
         reports.iter().for_each(|it| names.add(&it.submission, it.student.as_ref(), &it.roster));
         self.bind_to(reports.first().map_or("", |report| &report.deadline), &names);
     }
 
-    /// The lines of one table with their final grades.
+    /// Returns the reports of one deadline with the decisions applied.
     pub(crate) fn apply(&mut self, reports: Vec<Report>) -> Vec<Report> {
         self.bind(&reports);
         reports
@@ -183,7 +187,7 @@ impl Decisions {
         Ok(notes)
     }
 
-    /// A sentence for each adopted grade that `applied` has, and whose row is gone.
+    /// A warning for each adopted grade that `applied` has and this table has lost.
     pub(crate) fn lost_since(&self, applied: &Decisions) -> Vec<String> {
         let is_gone = |old: &&Row| {
             let is_successor = |row: &Row| {
@@ -209,7 +213,7 @@ impl Decisions {
         self.rows.iter().filter(|row| row.decision != Decision::default()).map(subject).collect()
     }
 
-    /// Takes the rows about a student from another table.
+    /// Replaces the rows about `subject` with those in `other`, if the decisions differ.
     pub(crate) fn copy_from(&mut self, other: &Decisions, subject: &Subject) {
         if self.about(subject) != other.about(subject) {
             self.rows.retain(|row| !is_about(row, subject));
@@ -218,7 +222,7 @@ impl Decisions {
         }
     }
 
-    /// For a deadline that was graded again with other parts.
+    /// Moves the rows of a deadline to its new name, after it was graded again with other parts.
     pub(crate) fn rename_deadline(&mut self, from: &str, to: &str) {
         for row in self.rows.iter_mut().filter(|row| row.deadline.eq_ignore_ascii_case(from)) {
             to.clone_into(&mut row.deadline);
@@ -226,14 +230,15 @@ impl Decisions {
         }
     }
 
-    /// A grade from the learning platform overrules the other rows.
+    /// Combines all rows about `wanted` into one decision. A grade that was adopted from the
+    /// learning platform overrules the other rows.
     pub(crate) fn about(&self, wanted: &Subject) -> Decision {
         let mut rows = Vec::from_iter(self.rows.iter().filter(|row| is_about(row, wanted)));
         rows.sort_by_key(|row| row.is_adopted());
         rows.iter().fold(Decision::default(), |all, row| all.and(&row.decision))
     }
 
-    /// Notes the attempt that a command has named, or that it no longer counts.
+    /// Records the attempt that a command has named. `None` withdraws the one named earlier.
     pub(crate) fn choose(&mut self, subject: &Subject, attempt: Option<String>) {
         self.withdraw(subject, Decision::NAMED, |decision| decision.attempt = None);
         if attempt.is_some() {
@@ -244,7 +249,7 @@ impl Decisions {
         }
     }
 
-    /// Notes a grade that was entered on the learning platform.
+    /// Adopts a grade that was entered on the learning platform, by adding a row for it.
     pub(crate) fn adopt(&mut self, subject: &Subject, grade: Ruling) {
         self.release(subject);
         self.rows
@@ -267,7 +272,8 @@ impl Decisions {
         self.withdraw(subject, Decision::ENTERED, |decision| decision.grade = None);
     }
 
-    /// The grader writes rows of its own, so that deleting one takes back nothing else.
+    /// Appends a row. The grader never writes into the instructor's rows, so deleting one of the
+    /// grader's rows revokes nothing else.
     fn add(&mut self, subject: &Subject, decision: Decision) {
         let Subject { name, deadline } = subject.clone();
         self.rows.push(Row {
@@ -280,7 +286,8 @@ impl Decisions {
         self.bytes = None;
     }
 
-    /// Clears the grader's cell in the rows with this reason. A row stays if it has further cells.
+    /// Withdraws the grader's decision with this `reason`: `clear` empties its cell, and the row is
+    /// removed if nothing else is left in it.
     fn withdraw(&mut self, subject: &Subject, reason: &str, clear: fn(&mut Decision)) {
         self.rows.retain_mut(|row| {
             if !is_about(row, subject) || !row.decision.has_reason(reason) {

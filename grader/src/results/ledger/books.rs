@@ -1,4 +1,7 @@
-//! Everything that a folder knows about the gradebook of the learning platform.
+//! What a results folder remembers about the learning platform's gradebook.
+//!
+//! An *export* is a table that the instructor downloads from the platform. An *offer* is a grade
+//! that the grader has written to a gradebook file, which the instructor may have imported.
 
 use std::collections::BTreeMap;
 
@@ -11,16 +14,18 @@ use crate::error::GradeError;
 pub(crate) struct Books {
     pub(crate) exports: Exports,
     pub(crate) offers: Offers,
+    /// The grades entered by others that `--overwrite` allows the grader to replace.
     pub(crate) overwritten: Offers,
-    /// The first two as they were before this command.
+    /// `exports` and `offers` as they were before this command.
     pub(crate) earlier_exports: Exports,
     pub(crate) earlier_offers: Offers,
-    /// For a term: what its deadlines have seen and offered.
+    /// For a term: the exports and offers of its deadlines' folders.
     pub(crate) other_exports: Exports,
     pub(crate) other_offers: Vec<Offers>,
-    /// Whether this command has brought an export that shows the learning platform as it is now.
+    /// Whether this command was given a new export, which shows the platform's current grades.
     pub(crate) is_export_new: bool,
-    /// By column and ID: our grade from which the learning platform can have computed the cell.
+    /// By column and student ID: the grader's own grade from which the learning platform may have
+    /// computed the cell, for example by rounding.
     pub(crate) computed_from: BTreeMap<(String, String), String>,
 }
 
@@ -41,12 +46,13 @@ impl Books {
         })
     }
 
-    /// Notes the export that the command names, if there is one.
+    /// Records the export that the command names, if there is one.
     pub(crate) fn bring(&mut self, fingerprint: Option<&str>) {
         self.is_export_new = fingerprint.is_some_and(|it| self.exports.bring(it));
     }
 
-    /// Whether a gradebook has had this grade, or may replace it.
+    /// Whether the grader may replace this grade in an export: either the grader offered it, or
+    /// `--overwrite` released it.
     pub(crate) fn is_ours(&self, column: &str, id: &str, grade: &str) -> bool {
         self.all_offers().any(|offers| offers.has(column, id, grade))
     }

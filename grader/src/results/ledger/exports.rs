@@ -1,5 +1,5 @@
-//! The grades that the exports of a learning platform have shown. With them, a change on the learning platform
-//! counts once, and an old export takes nothing back.
+//! Remembers the grades seen in exports, the tables that the instructor downloads from the learning
+//! platform. So an edit on the platform is adopted only once, and an old export cannot undo it.
 
 use std::collections::BTreeMap;
 use std::path::Path;
@@ -17,7 +17,7 @@ use crate::support::text::plain_number;
 
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
 pub(crate) struct Exports {
-    /// For the fingerprint of each export, when a command has first named it: microseconds since 1970.
+    /// For each export's fingerprint, when a command first named it, in microseconds since 1970.
     files: BTreeMap<String, i64>,
     /// The fingerprint of the folder's roster.
     current: Option<String>,
@@ -28,16 +28,17 @@ pub(crate) struct Exports {
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub(crate) struct ExportedCell {
     pub(crate) text: String,
-    /// The same in the form in which the grader writes grades.
+    /// The grade in `text`, normalised to the form in which the grader writes grades.
     pub(crate) grade: String,
-    /// The points of the decision that it has become, if the column is scaled.
+    /// If the column is scaled: the unscaled points of the decision that was adopted from this
+    /// cell.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) points: Option<f64>,
     time: i64,
 }
 
 impl ExportedCell {
-    /// Only release 0.7.0 stored such a cell, as an excuse.
+    /// Whether the cell says "not assigned". Only release 0.7.0 stored such cells, as excuses.
     pub(crate) fn is_not_assigned(&self, lms: Lms) -> bool {
         lms.platform().read_grade(&self.text) == Entered::NotAssigned
     }
@@ -52,14 +53,15 @@ impl Exports {
         stored::bytes(self)
     }
 
-    /// Notes that a command has named this export. Returns whether it is new.
+    /// Records that a command has named this export. Returns whether the export is new.
     pub(crate) fn bring(&mut self, fingerprint: &str) -> bool {
         self.current = Some(fingerprint.to_owned());
         if self.files.contains_key(fingerprint) {
             return false;
         }
         let now = DateTime::<Utc>::from(SystemTime::now()).timestamp_micros();
-        // The clocks of two machines may differ.
+        // A new export must sort last, even if a machine with a faster clock recorded an earlier
+        // one.
         let time = self.files.values().map(|time| time + 1).fold(now, i64::max);
         self.files.insert(fingerprint.to_owned(), time);
         true
@@ -69,7 +71,7 @@ impl Exports {
         self.current.clone()
     }
 
-    /// When the folder's roster was first named.
+    /// When a command first named the export that is the folder's current roster.
     pub(crate) fn time(&self) -> Option<i64> {
         self.files.get(self.current.as_ref()?).copied()
     }
@@ -94,7 +96,8 @@ impl Exports {
         self.cells.get(column)?.get(id)
     }
 
-    /// Takes the cells of a column from the export with this fingerprint, unless later ones are known.
+    /// Records the cells of `column` in `export`, except where a later export has supplied the
+    /// cell.
     pub(crate) fn see(&mut self, export: &Roster, fingerprint: Option<&str>, column: &str) {
         let time = fingerprint.and_then(|it| self.files.get(it)).copied().unwrap_or(0);
         for member in &export.members {
@@ -131,7 +134,7 @@ impl Exports {
         self.cells.remove(column);
     }
 
-    /// Adds what another folder knows.
+    /// Adds the exports and cells that another folder has recorded.
     pub(crate) fn join(&mut self, other: &Exports) {
         for (fingerprint, time) in &other.files {
             let first = self.files.entry(fingerprint.clone()).or_insert(*time);

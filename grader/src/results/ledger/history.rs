@@ -19,15 +19,15 @@ const FOLDER: &str = ".history";
 pub(crate) struct Revision {
     pub(crate) number: u32,
     pub(crate) time: String,
-    /// The same in microseconds. It tells two folders apart that began with the same command.
+    /// The time in microseconds. It tells apart two folders that began with the same command.
     #[serde(default)]
     time_us: i64,
     pub(crate) command: String,
-    /// A sentence for each setting and each grade that it has changed.
+    /// A sentence for each setting and each grade that the command changed.
     pub(crate) changes: Vec<String>,
-    /// The files and folders that it has moved to [`previous`].
+    /// The files and folders that the command moved to [`previous`].
     pub(crate) replaced: Vec<String>,
-    /// Those that did not exist before.
+    /// The files and folders that the command created.
     pub(crate) added: Vec<String>,
 }
 
@@ -55,7 +55,7 @@ impl Revision {
     }
 }
 
-/// A word as a shell reads it.
+/// Quotes an argument for a shell, if it needs quotes.
 fn quoted(word: &str) -> String {
     let is_plain = |symbol: char| symbol.is_alphanumeric() || "-_./:=@+,".contains(symbol);
     if !word.is_empty() && word.chars().all(is_plain) {
@@ -65,7 +65,7 @@ fn quoted(word: &str) -> String {
     format!("'{}'", visible.replace('\'', r"'\''"))
 }
 
-/// The place of a record, below the folder of results.
+/// The path of a command's record, relative to the results folder.
 pub(super) fn file(number: u32) -> String {
     format!("{FOLDER}/{number}.json")
 }
@@ -82,7 +82,8 @@ pub(super) fn numbers(folder: &Path) -> BTreeSet<u32> {
     recorded.chain(kept.filter(|number| !names_in(&previous(folder, *number)).is_empty())).collect()
 }
 
-/// Releases before 0.4.0 wrote no record, and kept only the results that new runs replaced.
+/// Reads the record of command `number`. Releases before 0.4.0 wrote no record and kept only the
+/// replaced results, so for their commands this makes a record from those.
 pub(super) fn record(folder: &Path, number: u32) -> Result<Revision, GradeError> {
     Ok(stored::read(&folder.join(file(number)))?.unwrap_or_else(|| {
         let replaced = names_in(&previous(folder, number));

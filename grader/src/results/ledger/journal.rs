@@ -1,9 +1,10 @@
-//! Makes several moves of files one step.
+//! A write-ahead journal that makes several renames atomic.
 //!
-//! The list of the moves is written first. From then on the commit counts: if the process is killed,
-//! the next command does the missing moves. No move needs room on the disk for content.
+//! The list of moves is written first, and that is the commit point: if the process is killed
+//! afterwards, the next command does the missing moves. A rename needs no disk space for content.
 //!
-//! For a loss of power, three things reach the disk in this order: the new files, the list, the moves.
+//! To survive a power failure, three things are synced in this order: the new files, the list, and
+//! the moves.
 
 use std::collections::BTreeSet;
 use std::fs;
@@ -24,7 +25,8 @@ const FILE: &str = ".journal.json";
 pub(super) struct Journal {
     /// The number of the command.
     pub(super) number: u32,
-    /// From where to where, below the folder. No target exists when its turn comes.
+    /// The source and target of each move, relative to the folder. Each target is free by the time
+    /// of its move.
     pub(super) moves: Vec<(String, String)>,
 }
 
@@ -32,7 +34,7 @@ pub(super) fn is_open(folder: &Path) -> bool {
     folder.join(FILE).exists()
 }
 
-/// Does the moves that a killed command has left, and prints what that command could not print.
+/// Finishes the moves of a killed command, and prints the changes that it could not print.
 pub(super) fn complete(folder: &Path) -> Result<(), GradeError> {
     if fs::read(folder.join(FILE)).is_ok_and(|bytes| bytes.iter().all(|byte| *byte == 0)) {
         return give_up(folder);
@@ -55,7 +57,8 @@ pub(super) fn complete(folder: &Path) -> Result<(), GradeError> {
     Ok(())
 }
 
-/// Release 0.6.0 does not wait for the disk, so a loss of power can leave it an empty list.
+/// Discards an empty journal, with a warning. Release 0.6.0 does not sync its journal, so a power
+/// failure can leave it empty.
 fn give_up(folder: &Path) -> Result<(), GradeError> {
     close(folder)?;
     remark!(
@@ -98,7 +101,7 @@ impl Journal {
         close(folder)
     }
 
-    /// Waits for the names in each folder on the way to a source or a target.
+    /// Syncs every folder above a source or a target, so that the directory entries are durable.
     fn sync_folders(
         &self,
         folder: &Path,
@@ -111,7 +114,7 @@ impl Journal {
     }
 }
 
-/// Does a move, unless it is done. Then its target exists, or a later move has taken its source.
+/// Does a move, unless it is done already, which shows in an existing target or a missing source.
 fn step(folder: &Path, (from, to): &(String, String)) -> io::Result<()> {
     let from = folder.join(from);
     let to = folder.join(to);

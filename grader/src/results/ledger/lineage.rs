@@ -1,5 +1,6 @@
-//! The versions that each part of a folder has had. A copy of the folder has the same ones at first. So
-//! `merge` can tell which copy has changed a part, as with version vectors, and needs no clock.
+//! Tracks the versions of each part of a results folder, such as one student's results or the
+//! roster. A copy of the folder starts with the same versions. So `merge` can tell which copy has
+//! changed a part, as with version vectors, and needs no clock.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
@@ -16,10 +17,11 @@ use crate::support::text::number;
 
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
 pub(crate) struct Lineage {
-    /// A hash of the first command of this folder, and of each one that was merged into it.
+    /// A hash of the first command of this folder, and of each folder that was merged into it.
     origins: BTreeSet<String>,
     parts: BTreeMap<String, Version>,
-    /// The versions that came with a merge which was undone.
+    /// The versions that a merge brought in and `undo` removed, as pairs of part key and version
+    /// ID.
     undone: BTreeSet<(String, String)>,
 }
 
@@ -31,7 +33,7 @@ struct Version {
     ids: Vec<String>,
 }
 
-/// A part of a folder that can change by itself.
+/// A part of a results folder that has its own version history.
 #[derive(Clone, Copy)]
 pub(crate) enum Part<'a> {
     Results(&'a str),
@@ -74,7 +76,8 @@ impl Lineage {
         stored::bytes(self)
     }
 
-    /// Gives a new version to each part that has changed. The reports have no decisions.
+    /// Gives a new version to each part that has changed. The `reports` must not have decisions
+    /// applied, because decisions are parts of their own.
     pub(crate) fn advance(
         &mut self,
         reports: &[Report],
@@ -111,7 +114,7 @@ impl Lineage {
         }
     }
 
-    /// Whether one folder is a copy of the other, or has got its results.
+    /// Whether the two folders share an origin, because of a copy or an earlier merge.
     pub(crate) fn is_related(&self, other: &Lineage) -> bool {
         !self.origins.is_disjoint(&other.origins)
     }
@@ -134,12 +137,12 @@ impl Lineage {
             .collect()
     }
 
-    /// Notes that an undo has brought the folder back from `later`.
+    /// Records the versions of `later` that an undo to this lineage has removed.
     pub(crate) fn undo(&mut self, later: &Lineage) {
         self.undone = &(&later.versions() | &later.undone) - &self.versions();
     }
 
-    /// Whether the other folder has a version that this one has taken back.
+    /// Whether the other folder has a version that was undone in this one.
     pub(crate) fn has_undone(&self, other: &Lineage) -> bool {
         !(&self.undone - &self.versions()).is_disjoint(&other.versions())
     }
@@ -162,7 +165,8 @@ impl Lineage {
     }
 }
 
-/// A hash of everything that a grade depends on. Paths and times differ between machines.
+/// A hash of everything that a grade depends on. It leaves out paths and times, which differ
+/// between machines.
 fn content(report: &Report) -> String {
     let grade =
         (report.status, report.is_final(), number(report.computed_points()), report.days_late());

@@ -23,15 +23,15 @@ pub(crate) struct Lock {
 }
 
 impl Lock {
-    /// Waits for the folders that a command reads, and for the one that it writes. Completes any commit
-    /// that was killed there.
+    /// Locks the folders that a command reads and the one that it writes, and waits if necessary.
+    /// Also completes any commit that was killed in them.
     pub(crate) fn all(read: &[PathBuf], written: Option<&Path>) -> Result<Vec<Self>, GradeError> {
         let place = |folder: &Path| folder.canonicalize().unwrap_or_else(|_| folder.to_owned());
         let is_apart =
             |folder: &&Path| written.is_none_or(|it| !place(folder).starts_with(place(it)));
         let mut folders: Vec<&Path> =
             read.iter().map(PathBuf::as_path).filter(is_apart).chain(written).collect();
-        // All commands lock in the same order, so none waits for another that waits for it.
+        // All commands lock in the same order, so they cannot deadlock.
         folders.sort_by_key(|folder| place(folder));
         folders.dedup_by_key(|folder| place(folder));
         let mut locks = Vec::new();
@@ -49,7 +49,8 @@ impl Lock {
         Ok(locks)
     }
 
-    /// Completes a commit that was killed, and does not wait for a command that is still grading.
+    /// Completes a commit that was killed. If there is none, this takes no lock, so it does not
+    /// wait for a command that is still grading.
     pub(crate) fn settle(folder: &Path) -> Result<(), GradeError> {
         if journal::is_open(folder) {
             Lock::all(&[folder.to_owned()], None)?;
@@ -70,7 +71,8 @@ impl Lock {
                 other => other?,
             };
             match flock(&file, FlockOperation::NonBlockingLockExclusive) {
-                // Its last holder has removed the file, and the next command locks another one.
+                // The previous holder has unlinked the file that was just locked. Other commands
+                // would lock a new file, so try again.
                 Ok(())
                     if fs::metadata(&path).ok().map(|it| it.ino())
                         != Some(file.metadata()?.ino()) => {}

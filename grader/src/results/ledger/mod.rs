@@ -1,12 +1,13 @@
-//! A folder of results is a ledger. It remembers how it was graded, and each command changes it in
-//! one step that can be taken back.
+//! A results folder is a ledger: it remembers how it was graded, and each command changes it in one
+//! atomic step that can be undone.
 //!
 //! * `transaction`: a command prepares its files in [`NEW`], and commits all of them or none. It holds
 //!   the folder's `lock` meanwhile, and a `journal` completes a commit that was killed.
-//! * `history`: a record of each command. [`PREVIOUS`] keeps the files that it has replaced.
-//! * `settings`: the flags that a later command may leave out.
+//! * `history`: a record of each command. [`PREVIOUS`] keeps the files that the command replaced.
+//! * `settings`: the flags that the folder remembers, so that a later command may omit them.
 //! * `lineage`: the versions by which `merge` compares copies of the folder.
-//! * `offers`: the points that the gradebooks of the folder have had. `exports`: those that came back.
+//! * `offers`: the grades that the grader has written to the folder's gradebook files.
+//! * `exports`: the grades that it has seen in the learning platform's exports.
 
 mod books;
 mod exports;
@@ -33,14 +34,16 @@ pub(crate) const SETTINGS: &str = ".settings.json";
 /// A copy of the roster, and the heading of its column for the points.
 pub(crate) const ROSTER: &str = ".roster";
 pub(crate) const COLUMN: &str = ".column";
-/// `yes` if the points are scaled to the maximum of that column.
+/// A file that contains `yes` if the points are scaled to the maximum of the gradebook column.
 pub(crate) const SCALE: &str = ".scale";
-/// `undo` leaves this file as it is, because it cannot take back an import.
+/// The grades written to gradebook files. `undo` leaves this file alone, because it cannot undo an
+/// import into the learning platform.
 pub(crate) const OFFERS: &str = ".offers.json";
 pub(crate) const EXPORTS: &str = ".exports.json";
-/// The grades of others that `--overwrite` has released, in the same format.
+/// The grades entered by others that `--overwrite` lets the grader replace, in the format of
+/// `OFFERS`.
 pub(crate) const OVERWRITTEN: &str = ".overwritten.json";
-/// The folder of a term has the results of each deadline in here.
+/// In the folder of a term (a semester), the subfolder with the results of each deadline.
 pub(crate) const DEADLINES: &str = "deadlines";
 /// The instructor's table, and its content at the end of the last command.
 pub(crate) const DECISIONS: &str = "decisions.csv";

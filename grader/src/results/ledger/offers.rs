@@ -1,5 +1,6 @@
-//! The points that the gradebooks of a folder have had. The grader cannot see an import, so these tell
-//! its own grades in an export from those that somebody has entered by hand.
+//! Remembers each *offer*: a grade that the grader has written to a gradebook file. The grader
+//! cannot see whether that file was imported. It needs the offers to tell its own grades in an
+//! export from those that somebody entered by hand.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
@@ -14,10 +15,11 @@ use crate::support::text::decimal;
 pub(crate) struct Offers {
     /// By the key of the column, and by the student's ID.
     columns: BTreeMap<String, BTreeMap<String, Offer>>,
-    /// The IDs in the latest file of corrections.
+    /// The IDs of the students in the latest `gradebook-changes` file.
     #[serde(default)]
     pub(crate) corrected: BTreeSet<String>,
-    /// The column and the ID of each student who had sent nothing, until an export shows other points than 0.
+    /// The column and ID of each student who had submitted nothing. An entry stays until an export
+    /// shows a grade other than 0.
     #[serde(default)]
     missing: BTreeSet<(String, String)>,
 }
@@ -26,12 +28,12 @@ pub(crate) struct Offers {
 struct Offer {
     /// The values that an import may have left in the cell. The latest is last.
     points: Vec<String>,
-    /// Whether the latest came after the first gradebook, and no export has shown it yet.
+    /// Whether the latest offer came after the first gradebook, and no export has shown it yet.
     is_correction: bool,
     /// The grade that somebody has entered in place of all earlier offers.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     entered: Option<String>,
-    /// The offers that an empty cell has ruled out.
+    /// The offers that cannot have been imported, because a later export had an empty cell.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     ruled_out: Vec<String>,
 }
@@ -66,7 +68,8 @@ impl Offers {
         self.missing.contains(&(column.to_owned(), id.to_owned()))
     }
 
-    /// Whether the cell had this grade before all offers, so that it cannot come from one.
+    /// Whether somebody entered this grade before all remembered offers, so that it cannot have
+    /// been computed from one of them.
     pub(crate) fn began_with(&self, column: &str, id: &str, grade: &str) -> bool {
         self.get(column, id).is_some_and(|offer| offer.entered.as_deref() == Some(grade))
     }
@@ -75,7 +78,8 @@ impl Offers {
         self.get(column, id).is_some_and(|offer| offer.ruled_out.iter().any(|it| it == points))
     }
 
-    /// A learning platform may give 0 for a missing submission.
+    /// Records that the student has submitted nothing. A learning platform may then give an
+    /// automatic 0.
     pub(crate) fn add_missing(&mut self, column: &str, id: &str) {
         self.missing.insert((column.to_owned(), id.to_owned()));
     }
@@ -89,7 +93,7 @@ impl Offers {
         self.get(column, id).is_some_and(|offer| offer.is_correction)
     }
 
-    /// Notes that a gradebook has these points.
+    /// Records that a gradebook file has these points for the student.
     pub(crate) fn add(&mut self, column: &str, id: &str, points: &str, is_first_gradebook: bool) {
         let offer =
             self.columns.entry(column.to_owned()).or_default().entry(id.to_owned()).or_default();
@@ -99,7 +103,8 @@ impl Offers {
         }
     }
 
-    /// Notes that a new export shows these points. If an older value comes back, somebody entered it.
+    /// Records that a new export shows these points, and forgets the offers before them. If an
+    /// older value appears in a later export, somebody must have entered it.
     pub(crate) fn confirm(&mut self, column: &str, id: &str, points: &str) {
         if points != "0" {
             self.missing.remove(&(column.to_owned(), id.to_owned()));
@@ -114,8 +119,9 @@ impl Offers {
         }
     }
 
-    /// Notes that a new export has an empty cell, so no replaced offer was imported. The export may only be
-    /// an edited old one. So the lower offers stay, and a doubt never costs the student points.
+    /// Records that a new export has an empty cell, which suggests that no earlier offer was
+    /// imported. The export might only be an edited old one, so this rules out only the offers
+    /// above the latest. Then a wrong guess never costs the student points.
     pub(crate) fn confirm_empty(&mut self, column: &str, id: &str) {
         if let Some(offer) = self.columns.get_mut(column).and_then(|offers| offers.get_mut(id))
             && let Some(latest) = offer.points.last().and_then(|latest| decimal(latest))
@@ -126,13 +132,13 @@ impl Offers {
         }
     }
 
-    /// Notes that somebody has entered this grade.
+    /// Records that somebody has entered this grade by hand, and forgets the cell's earlier offers.
     pub(crate) fn overrule(&mut self, column: &str, id: &str, grade: &str) {
         let offer = Offer { entered: Some(grade.to_owned()), ..Offer::default() };
         self.columns.entry(column.to_owned()).or_default().insert(id.to_owned(), offer);
     }
 
-    /// Adds the students that only another folder has.
+    /// Adds the offers of `other` for the students who have none here.
     pub(crate) fn complete_with(&mut self, other: Offers) {
         self.missing.extend(other.missing);
         for (column, mut offers) in other.columns {

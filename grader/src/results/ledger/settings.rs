@@ -1,4 +1,4 @@
-//! How a folder of results was graded.
+//! The settings with which a results folder was graded. Later commands reuse them.
 
 use std::num::NonZeroU32;
 use std::path::Path;
@@ -11,7 +11,7 @@ use crate::error::GradeError;
 use crate::run::plan::ClockChoice;
 use crate::sandbox::{Level, Required};
 
-/// All paths are absolute.
+/// The stored settings of a results folder. All paths in them are absolute.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub(crate) struct Settings {
     /// The version and the hash of the lab.
@@ -28,7 +28,8 @@ pub(crate) struct Settings {
     pub(crate) hidden_hash: Option<String>,
     pub(crate) secret: Option<Secret>,
 
-    /// The hash of a roster among the submissions, in whose place the instructor has named another.
+    /// The hash of a roster that lies among the submissions and is ignored, because the instructor
+    /// named another one with `--roster`.
     pub(crate) overruled_roster: Option<String>,
 }
 
@@ -52,7 +53,7 @@ pub(crate) struct PointsFile {
     pub(crate) late_policy: Option<Vec<u32>>,
 }
 
-/// The results never have the secret itself.
+/// Identifies the file with the secret for the seeds. The results never contain the secret itself.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub(crate) struct Secret {
     pub(crate) path: String,
@@ -69,7 +70,7 @@ impl Settings {
         stored::bytes(self)
     }
 
-    /// The name of each setting that decides a grade, and its value in words.
+    /// The name of each setting that affects grades, and its value as text.
     pub(crate) fn described(&self) -> [(&'static str, String); 10] {
         let or_none = |text: Option<String>| text.unwrap_or_else(|| "none".to_owned());
         let short = |hash: &str| hash.chars().take(8).collect::<String>();
@@ -92,7 +93,7 @@ impl Settings {
 }
 
 impl Flags {
-    /// Those that are not the default, as a command line has them.
+    /// The flags that differ from their defaults, written as on a command line.
     pub(crate) fn describe(self) -> Vec<String> {
         let phrases = [
             (self.clock != ClockChoice::Both).then(|| format!("--clock {}", word(self.clock))),

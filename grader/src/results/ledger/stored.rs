@@ -8,7 +8,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::error::GradeError;
 
-/// Raise it whenever the meaning of a field changes.
+/// The version of these files. Raise it whenever the meaning of a field changes.
 const FORMAT: u32 = 1;
 
 #[derive(Serialize, Deserialize)]

@@ -1,7 +1,7 @@
-//! The changes of one command to a folder of results.
+//! Stages the changes of one command to a results folder, and commits them atomically.
 //!
-//! An *entry* is a file or a folder at the top of it. A command prepares each new entry in `.new`. The
-//! commit moves the old entries to `.previous/N`, and the new ones to their places.
+//! An *entry* is a file or folder directly in the results folder. A command prepares each new entry
+//! in `.new`. The commit moves the old entries to `.previous/N`, and the new ones into place.
 
 use std::collections::BTreeSet;
 use std::fs;
@@ -21,16 +21,17 @@ const RECORD: &str = ".record";
 
 pub(crate) struct Transaction {
     folder: PathBuf,
-    /// The entries that the commit replaces. It removes those that `.new` does not have.
+    /// The entries that the commit replaces. If `.new` does not have one, the commit removes it.
     touched: BTreeSet<String>,
-    /// Those of them that have runs which a later command can continue.
+    /// The touched entries that have runs. Without a commit they stay in `.new`, so that a later
+    /// command can continue them.
     graded: BTreeSet<String>,
     locks: Vec<Lock>,
     is_new_folder: bool,
 }
 
 impl Transaction {
-    /// Runs `work`, which may commit. It has the locks of `folder` and of the folders `read`.
+    /// Locks `folder` and the folders in `read`, and runs `work`, which may commit.
     pub(crate) fn run<T>(
         folder: &Path,
         read: &[PathBuf],
@@ -58,23 +59,23 @@ impl Transaction {
         &self.folder
     }
 
-    /// The place where an entry is prepared.
+    /// The path in `.new` at which an entry is prepared.
     pub(crate) fn staged(&self, name: &str) -> PathBuf {
         self.folder.join(NEW).join(name)
     }
 
-    /// The place of the content that an entry will have after the commit.
+    /// The path at which an entry's content can be read as it will be after the commit.
     pub(crate) fn path(&self, name: &str) -> PathBuf {
         if self.touched.contains(name) { self.staged(name) } else { self.folder.join(name) }
     }
 
-    /// The entries that have a log after the commit.
+    /// The names of the entries that will contain a log of runs after the commit.
     pub(crate) fn students(&self) -> BTreeSet<String> {
         let names = names_in(&self.folder).into_iter().chain(self.touched.iter().cloned());
         names.filter(|name| self.path(name).join(FILE).exists()).collect()
     }
 
-    /// Lets the results that were graded in [`Transaction::staged`] count.
+    /// Includes in the commit the results that were graded in [`Transaction::staged`].
     pub(crate) fn include(&mut self, name: &str) {
         self.touched.insert(name.to_owned());
         self.graded.insert(name.to_owned());
@@ -85,7 +86,7 @@ impl Transaction {
         remove(&self.staged(name))
     }
 
-    /// Returns the empty place for the new content of an entry.
+    /// Marks an entry as replaced, and returns the free path at which to write its new content.
     pub(crate) fn replace(&mut self, name: &str) -> Result<PathBuf, GradeError> {
         self.remove(name)?;
         let new = self.folder.join(NEW);
@@ -93,7 +94,8 @@ impl Transaction {
         Ok(self.staged(name))
     }
 
-    /// Returns the place of an entry that can be changed in part.
+    /// Stages a copy of an entry, unless it is staged already, and returns the path at which to
+    /// edit it.
     pub(crate) fn edit(&mut self, name: &str) -> Result<PathBuf, GradeError> {
         if !self.touched.contains(name) {
             self.copy_in(&self.folder.join(name), name)?;
@@ -122,7 +124,8 @@ impl Transaction {
         from.map_or(Ok(()), |from| self.copy(from, &to))
     }
 
-    /// Copies a file or a folder, if it exists, to a free place in `.new`. A kill leaves no half copy.
+    /// Copies a file or folder, if it exists, to a free path in `.new`. The copy is renamed into
+    /// place, so a killed command leaves no partial copy there.
     pub(crate) fn copy(&self, from: &Path, to: &Path) -> Result<(), GradeError> {
         if !from.exists() {
             return Ok(());
@@ -137,7 +140,8 @@ impl Transaction {
     /// Puts all entries in their places, and records the command with its `changes`. Returns its
     /// number, or `None` if no file is different.
     pub(crate) fn commit(&mut self, changes: Vec<String>) -> Result<Option<u32>, GradeError> {
-        // The page of a class has a random number in it, and otherwise only repeats the results.
+        // `class.html` contains a random number and otherwise only repeats the results, so the
+        // comparison ignores it.
         let is_same = |name: &String| {
             have_same_content(&self.folder.join(name), &self.staged(name), &["class.html"])
         };
@@ -149,7 +153,8 @@ impl Transaction {
         let mut record = Revision::of_this_command(number, changes);
         let mut leaving = Vec::new();
         let mut arriving = Vec::new();
-        // The tables leave first and arrive last, so none is ever next to results that it contradicts.
+        // The tables are plain files, so they sort first. They are moved out first and moved in
+        // last, so that no table is ever next to results that it contradicts.
         let mut names = Vec::new();
         for name in &self.touched {
             self.list(name.clone(), if name == DEADLINES { 2 } else { 0 }, &mut names);
@@ -180,8 +185,8 @@ impl Transaction {
         Ok(Some(number))
     }
 
-    /// Adds an entry to `names`, or the paths in it that are `depth` levels below. So a corrected term
-    /// keeps the old results of the changed students only.
+    /// Adds an entry to `names`, or else the paths `depth` levels below it. So when a term is
+    /// corrected, `.previous` gets only the old results of the students who changed.
     fn list(&self, name: String, depth: u32, names: &mut Vec<String>) {
         let old = self.folder.join(&name);
         let new = self.staged(&name);
@@ -219,7 +224,8 @@ impl Drop for Transaction {
     }
 }
 
-/// Pictures are large, and are only ever replaced as a whole. So their copies are links.
+/// Copies a file or a folder recursively. Pictures are hard-linked, because they are large and are
+/// never edited in place.
 fn copy_tree(from: &Path, to: &Path) -> io::Result<()> {
     if from.is_file() {
         let is_picture = from.parent().is_some_and(|folder| folder.ends_with(PICTURES));
