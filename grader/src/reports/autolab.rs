@@ -6,8 +6,8 @@ use serde_json::{Map, Value, json};
 use super::gradescope::rounded;
 use crate::results::Report;
 
-/// The line; Autolab reads the last one on stdout. The scoreboard has a column for each part and
-/// one for the total.
+/// The autoresult of a report. Autolab reads it from the last line of stdout. The scoreboard has a
+/// column for each part and one for the total.
 pub(crate) fn line(report: &Report) -> String {
     let points = |score| Value::from(rounded(report.final_share(score)));
     let of_parts = || report.parts.iter().map(|part| (part, points(part.score)));

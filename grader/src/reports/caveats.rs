@@ -1,11 +1,12 @@
-//! The notes about a gradebook whose points do not fit their column, or may not reach it.
+//! Warns when the points do not fit their gradebook column, or the learning platform may not import
+//! them.
 
 use super::target::Target;
 use super::{number, part_names};
 use crate::results::Report;
 use crate::students::roster::parts_in;
 
-/// The signs that the column is not the right one for these points, or will not get them.
+/// The warnings for one column. Each continues a sentence that begins with the column's heading.
 pub(super) fn caveats(target: Target<'_>, reports: &[Report]) -> Vec<String> {
     let column = target.column;
     let mut caveats: Vec<String> = column.caveat.iter().map(|it| (*it).to_owned()).collect();

@@ -7,10 +7,10 @@ use crate::results::Report;
 use crate::students::identity::{Identity, Key, Proof, identify};
 use crate::students::intake::shown;
 
-/// Facts that the command knows, and the reports do not show.
+/// Reasons for changed grades that the command knows, but that the reports do not show.
 #[derive(Default)]
 pub(crate) struct Reasons {
-    /// By the names of the students.
+    /// The reasons for single students, by the name of their results.
     pub(crate) of_students: BTreeMap<String, Vec<String>>,
     pub(crate) of_all: Option<String>,
 }
@@ -97,7 +97,7 @@ fn of_reports(old: Option<&Report>, new: &Report, mut why: Vec<String>) -> Vec<S
     why
 }
 
-/// For the report of a term.
+/// The reasons why the points of a term report changed: changed parts, and late penalties.
 fn of_parts(old: Option<&Report>, new: &Report) -> Vec<String> {
     let points = |report: Option<&Report>, part: &str| {
         report

@@ -98,7 +98,8 @@ pub(crate) fn text(all: &[Report]) -> String {
         if let Some(late) = late_penalty_text(report) {
             text.push_str(&format!("note    {name}: {late}\n"));
         }
-        // Each upload of a learning platform has a remark that names it, and most say no more than that.
+        // Skip the routine remark "the upload `...` counts", which nearly every upload from a
+        // learning platform has.
         for remark in report.all_remarks().filter(|remark| !remark.ends_with("` counts")) {
             text.push_str(&format!("note    {name}: {remark}\n"));
         }

@@ -1,4 +1,4 @@
-//! All submissions and tests in a browser: one file, which needs no other and no network.
+//! Writes `class.html`, a self-contained page with all submissions and tests. It needs no network.
 
 use std::collections::BTreeMap;
 

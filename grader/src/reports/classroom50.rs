@@ -2,14 +2,14 @@
 //! number there.
 //!
 //! The runner of Classroom 50 starts the grader, and names the assignment in environment variables.
-//! Owner and times are missing here, because the runner itself writes them.
+//! The file has no owner and no times, because the runner adds them itself.
 
 use serde_json::{Value, json};
 
 use crate::results::{Report, Status};
 
-/// The content of the file. `variable` looks up an environment variable. `None` if another program
-/// has started the grader.
+/// The content of the file. `variable` looks up an environment variable. Returns `None` if the
+/// grader was not started by Classroom 50.
 pub(crate) fn result(report: &Report, variable: impl Fn(&str) -> Option<String>) -> Option<Value> {
     let classroom = variable("CLASSROOM")?;
     let tests =
@@ -39,7 +39,7 @@ pub(crate) fn result(report: &Report, variable: impl Fn(&str) -> Option<String>)
     }))
 }
 
-/// The value that a variable had when an earlier file was written.
+/// The value that the environment variable `name` had when the `earlier` file was written.
 pub(crate) fn variable_in(earlier: &Value, name: &str) -> Option<String> {
     let field = name.split('_').next()?.to_lowercase();
     earlier[field].as_str().map(str::to_owned)

@@ -39,7 +39,8 @@ pub(crate) fn summary(reaches: &Reaches) -> String {
     text
 }
 
-/// For each part: the pairs that it has missed, and then all its coverage points. The rarest are first.
+/// Lists for each part the coverage points of two facts that no trial reached, and then the reached
+/// coverage points, rarest first.
 pub(crate) fn list(reaches: &Reaches) -> String {
     let tests: Vec<(&String, &Reach)> = reaches.iter().collect();
     let mut text = String::new();

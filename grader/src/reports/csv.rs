@@ -73,7 +73,8 @@ pub(crate) fn table(reports: &[Report]) -> String {
     text(&rows)
 }
 
-/// A program that reads columns by their names would take a roster's `total` for the points.
+/// The headings for the roster's columns. One that clashes with a column of the grader gets the
+/// prefix `roster_`, or else a script might read the roster's `total` as the points.
 fn roster_headings(reports: &[Report]) -> Vec<String> {
     let parts = part_names(reports);
     let heading = |column: &str| {

@@ -1,5 +1,5 @@
-//! A text with headings, tables and links, which can be written as Markdown and as HTML. All its
-//! strings are plain text: a submission can choose many of them.
+//! A document with headings, tables and links, which can be written as Markdown or as HTML. All its
+//! strings are escaped, because a submission controls many of them.
 
 use std::fmt::Write;
 
@@ -110,7 +110,7 @@ fn in_html(text: &str) -> String {
     text.replace('&', "&amp;").replace('<', "&lt;").replace('>', "&gt;")
 }
 
-/// The text on one line. An underscore inside a word means nothing in Markdown, and stays.
+/// Escapes `text` for Markdown, on one line. An underscore inside a word needs no escape.
 fn in_markdown(text: &str) -> String {
     let mut escaped = String::new();
     for (at, symbol) in text.char_indices() {

@@ -19,7 +19,8 @@ use crate::support::print::some_of;
 
 const ARCHIVE: &str = "feedback.zip";
 
-/// Returns the lines to print after the commit.
+/// Stages `feedback.zip`, if the learning platform takes one. Returns the lines to print after the
+/// commit.
 pub(crate) fn write(
     ledger: &mut Transaction,
     roster: Option<&Roster>,
@@ -64,7 +65,8 @@ struct Feedback<'a> {
     file: FeedbackFile,
 }
 
-/// Also returns the names of the students who have sent something, and get no file.
+/// Finds for each report the file name under which the learning platform delivers it to its
+/// student. Also returns the students who have submitted something, but have no safe file name.
 fn address<'a>(
     lms: Lms,
     roster: Option<&Roster>,
@@ -79,7 +81,8 @@ fn address<'a>(
     let mut left_out = Vec::new();
     for report in reports.iter().filter(|it| !it.status.is_absent() && !it.decision.is_dropped) {
         let student = report.id().and_then(|id| by_id.get(id)).copied();
-        // Another roster has given the upload to this student, who need not be its sender.
+        // The student's ID comes from another roster, so the student may not be the upload's
+        // sender.
         let is_unknown = student.is_none() && report.id().is_some();
         let upload = report.upload().filter(|upload| upload.lms == lms && !is_unknown);
         let feedback = upload.and_then(|upload| {
@@ -99,7 +102,7 @@ fn address<'a>(
 }
 
 impl Feedback<'_> {
-    /// `folder` has the student's results.
+    /// Packs the report and its pictures into one file. `folder` has the student's results.
     fn pack(&self, folder: &Path) -> io::Result<File> {
         let mut report = self.report.clone();
         if self.file.is_shared {
@@ -113,7 +116,8 @@ impl Feedback<'_> {
         unlink_other_pictures(&mut report, &files);
         files.push(("report.html".to_owned(), student::page(&report).into_bytes()));
 
-        // The content must fit the name under which the student gets it.
+        // The platform may show the file under the upload's name, so its format must match that
+        // name.
         let name = if self.file.takes_name_of_upload {
             self.upload.file.to_lowercase()
         } else {
@@ -132,7 +136,8 @@ impl Feedback<'_> {
     }
 }
 
-/// A picture for every failed test would make the upload of a class too large.
+/// The picture of each cause's example. A picture for every failed test would make the archive of a
+/// class too large.
 fn pictures_of_causes(report: &Report, folder: &Path) -> Vec<File> {
     let mut files = BTreeMap::new();
     for cause in report.causes() {

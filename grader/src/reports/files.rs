@@ -15,7 +15,8 @@ use crate::results::{self, Report};
 use crate::support::files::{remove, write_bytes};
 
 const PAGE: &str = "report.html";
-/// The decision that the files of a student show.
+/// A hidden file with the decisions that a student's report files show. `is_outdated` compares it
+/// with the current decisions.
 const SHOWN_DECISION: &str = ".decision";
 
 /// Writes the report about one submission in every format.
@@ -30,7 +31,7 @@ fn is_outdated(report: &Report, folder: &Path) -> bool {
 }
 
 fn write_again(report: &Report, folder: &Path) -> Result<(), GradeError> {
-    // In format 1, `grading.json` has the results themselves.
+    // In format 1, `grading.json` is the only copy of the points, so it must not be rewritten.
     if results::read(folder, drop)?.is_scored {
         write_views(report, folder)
     } else {
@@ -62,7 +63,8 @@ pub(crate) fn write_for_student(report: &Report, folder: &Path) -> Result<(), Gr
     write_text(&student::page(report), &folder.join(PAGE))
 }
 
-/// Brings the files of each student up to date. Earlier releases wrote no page.
+/// Rewrites the files of each student whose decision has changed, or who lacks `report.html`
+/// because an earlier release wrote none.
 pub(crate) fn refresh(ledger: &mut Transaction, reports: &[Report]) -> Result<(), GradeError> {
     for report in reports {
         if is_outdated(report, &ledger.path(&report.submission)) {
@@ -72,7 +74,7 @@ pub(crate) fn refresh(ledger: &mut Transaction, reports: &[Report]) -> Result<()
     Ok(())
 }
 
-/// Writes the tables of a deadline or of a term. Returns what an instructor must know about them.
+/// Writes the tables of a deadline or of a term. Returns warnings about them for the instructor.
 pub(crate) fn write_tables(
     ledger: &mut Transaction,
     reports: &[Report],

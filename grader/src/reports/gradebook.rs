@@ -1,5 +1,8 @@
-//! Writes the files that a learning platform imports. They never replace a grade that somebody else
-//! has entered.
+//! Writes the gradebook files that a learning platform imports. They never replace a grade that
+//! somebody else has entered.
+//!
+//! An *export* is a table downloaded from the platform. An *offer* is a grade that the grader has
+//! written to one of these files.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -15,7 +18,8 @@ use crate::students::roster::{Member, Roster};
 use crate::support::print::some_of;
 use crate::support::text::{plain_number, without_formula};
 
-/// The file with all students, and the one with those whose points have changed since the first one.
+/// The names of the file with all students, and of the file with only the students whose points
+/// have changed since the first gradebook.
 const ALL: &str = "gradebook";
 const CHANGES: &str = "gradebook-changes";
 
@@ -29,10 +33,11 @@ pub(crate) struct Sheet<'a> {
 }
 
 pub(crate) struct Gradebook<'a> {
-    /// The export whose rows the files have.
+    /// The export that supplies the rows of the files.
     pub(crate) roster: &'a Roster,
     pub(crate) sheets: Vec<Sheet<'a>>,
-    /// The students whose corrections are offered again, unless an export has shown them.
+    /// The students whom the command names. Their corrections are written again, unless an export
+    /// has shown them.
     pub(crate) named: &'a BTreeSet<String>,
 }
 
@@ -43,7 +48,7 @@ struct Filled {
     corrected: BTreeSet<String>,
 }
 
-/// An old gradebook must not pass for that of new results.
+/// Removes the gradebook files, so that an old one is not mistaken for that of the new results.
 pub(crate) fn remove(ledger: &mut Transaction) -> Result<(), GradeError> {
     let names = [ALL, CHANGES].map(|name| ["csv", "xls"].map(|ending| format!("{name}.{ending}")));
     names.iter().flatten().try_for_each(|name| ledger.remove(name))
@@ -55,8 +60,8 @@ pub(crate) fn final_points(reports: &[Report]) -> BTreeMap<&str, String> {
     graded.filter_map(|it| Some((it.id()?.as_str(), it.grade()?))).collect()
 }
 
-/// The column with the heading that the folder remembers, or else a guess. An error says why there is
-/// none.
+/// Chooses the column for the points: the one with the `remembered` heading, or else the one that
+/// fits `parts`. Fails with a reason if there is none, or if a guessed column has other grades.
 pub(crate) fn column<'a>(
     roster: &'a Roster,
     remembered: Option<&str>,
@@ -93,7 +98,8 @@ fn id_of(member: &Member) -> &str {
 }
 
 impl Gradebook<'_> {
-    /// Returns the lines to print after the commit.
+    /// Stages the gradebook files, and records their offers. Returns the lines to print after the
+    /// commit.
     pub(crate) fn write(
         &self,
         ledger: &mut Transaction,
@@ -104,7 +110,7 @@ impl Gradebook<'_> {
         let filled: Vec<Filled> =
             self.sheets.iter().map(|it| self.fill(it, form, books, &mut lines)).collect();
         let all = self.rows(&filled, books, &mut lines);
-        // A command that corrects nothing leaves the last corrections, which may not be imported yet.
+        // A command without corrections keeps the previous ones, which may not be imported yet.
         let corrected: BTreeSet<String> = filled.into_iter().flat_map(|it| it.corrected).collect();
         let is_correction = !corrected.is_empty();
         if is_correction {
@@ -158,7 +164,8 @@ impl Gradebook<'_> {
         Ok(lines)
     }
 
-    /// An empty cell would erase a grade. So a student without points has no row, and a gap repeats the export.
+    /// The rows of the gradebook. Importing an empty cell would erase a grade. So a student without
+    /// any points gets no row, and a cell without points repeats the value in the export.
     fn rows(&self, filled: &[Filled], books: &Books, lines: &mut Vec<String>) -> Vec<Row<'_>> {
         let mut rows = Vec::new();
         let mut with_gaps = Vec::new();
@@ -195,6 +202,7 @@ impl Gradebook<'_> {
         rows
     }
 
+    /// Computes the cells of one column, records them as offers, and adds notes to `lines`.
     fn fill(
         &self,
         sheet: &Sheet<'_>,
@@ -244,8 +252,10 @@ impl Gradebook<'_> {
                     None => books.offers.confirm_empty(key, id),
                 }
             }
-            // Either the learning platform has this grade already, or somebody has typed the cell.
-            // But a gap in a row repeats the export, which would make a rounded grade the real one.
+            // If the exported cell can have been computed from this grade, the platform has the
+            // grade already, or somebody typed the cell. Either way, skip it. But with several
+            // columns a skipped cell repeats the export, which would replace the exact grade with
+            // the rounded one.
             let can_skip = self.sheets.len() == 1 || !sheet.target.arithmetic().rounds;
             if can_skip && computed_from.as_ref() == Some(&grade) {
                 continue;
@@ -302,7 +312,7 @@ fn cell(
     let name = &member.label;
     let heading = column.shown();
     if let Some(exported) = books.exports.cell(&column.key, id) {
-        // The learning platform has several words for an excuse, and they do not all mean the same.
+        // The learning platform has several kinds of excuse, so keep the one that is in the cell.
         let latest = books.offers.latest(&column.key, id);
         if grade == EXCUSED && exported.grade == EXCUSED && latest.is_none_or(|it| it == EXCUSED) {
             return None;

@@ -44,7 +44,7 @@ fn case(report: &Report, part: &PartReport, test: &TestReport, number: &str) -> 
     if trace(test).is_some() {
         case["output_format"] = "ansi".into();
     }
-    // Without a status, the instructor decides.
+    // An undecided test gets no status, and is left to the instructor.
     if is_decided {
         case["status"] = if passed { "passed" } else { "failed" }.into();
     }
@@ -58,7 +58,8 @@ fn trace(test: &TestReport) -> Option<&str> {
     }
 }
 
-/// The text about a test. A student who knew the secret seeds could prepare the next upload for them.
+/// The text about a test. It hides secret seeds, because a student who knew them could tune the
+/// next upload to them.
 fn output(report: &Report, test: &TestReport) -> String {
     let mut text = of_test(test).unwrap_or_default();
     if let Some(trace) = trace(test) {

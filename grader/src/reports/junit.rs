@@ -48,7 +48,7 @@ fn status(report: &Report, test: &TestReport) -> TestCaseStatus {
     status
 }
 
-/// XML forbids these two characters, and quick-junit lets them through.
+/// Cleans `text`, and replaces U+FFFE and U+FFFF, which XML forbids but quick-junit lets through.
 fn xml_text(text: &str) -> String {
     clean(text).replace(['\u{fffe}', '\u{ffff}'], "\u{fffd}")
 }

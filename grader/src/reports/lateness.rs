@@ -3,7 +3,7 @@
 use crate::results::Report;
 use crate::support::print::some_of;
 
-/// A sentence about the reports of one deadline, if it has such uploads.
+/// A warning that names the students with such uploads among the reports of one deadline.
 pub(crate) fn without_policy(reports: &[Report]) -> Option<String> {
     let is_free = |report: &&Report| {
         report.is_late()

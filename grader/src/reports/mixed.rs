@@ -1,11 +1,11 @@
-//! Finds the lines of a table that were not graded like the others.
+//! Finds the students in a table who were graded with other settings than the rest of the class.
 
 use std::collections::BTreeMap;
 
 use crate::results::Report;
 use crate::support::print::some_of;
 
-/// A property that all lines should share.
+/// A setting that all reports in a table should share.
 struct Basis {
     name: &'static str,
     key: fn(&Report) -> String,
@@ -18,7 +18,8 @@ const BASES: [Basis; 3] = [
     Basis { name: "another scale of points", key: Report::scale, describe: points },
 ];
 
-/// Earlier releases did not store these, so they only tell lines of one framework apart.
+/// Settings that earlier releases did not store, so they are compared only between reports of the
+/// same framework.
 const DETAILS: [Basis; 3] = [
     Basis { name: "another number of runs", key: run_count, describe: run_count },
     Basis { name: "another late policy", key: late_policy, describe: late_policy },

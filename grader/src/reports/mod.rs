@@ -67,7 +67,8 @@ fn class_maximum(reports: &[Report]) -> u32 {
     reports.iter().map(|report| report.score.points_max).max().unwrap_or(0)
 }
 
-/// An excuse lowers a student's maximum, and must not lower the average of the class.
+/// The final points that count in the class average. An excused deadline lowers a student's
+/// maximum, so that student's points are scaled up to the maximum of the class.
 fn points_in_average(report: &Report, class_maximum: u32) -> f64 {
     if !report.has_excused_deadline() || report.score.points_max == 0 {
         return report.final_points();
@@ -112,7 +113,7 @@ pub(crate) fn tally(Passes { passed, counted, left_out }: Passes) -> String {
     }
 }
 
-/// The tally for both clocks together, in front of "runs passed".
+/// The tally of both clocks together, or `no`. Callers put it in front of "runs passed".
 pub(crate) fn tallies(test: &TestReport) -> String {
     if test.runs.is_empty() {
         "no".to_owned()

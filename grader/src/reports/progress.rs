@@ -12,8 +12,8 @@ use crate::run::report::RunReport;
 use crate::run::verdict::Verdict;
 use crate::support::print::remark;
 
-/// The first line comes after this time, and the next one when twice as much time is over. Later
-/// there is one a minute.
+/// Without a terminal, the first progress line comes after this time. The gaps then double, up to
+/// `LINES_APART_MAX`.
 const FIRST_LINE: Duration = Duration::from_secs(5);
 const LINES_APART_MAX: Duration = Duration::from_secs(60);
 

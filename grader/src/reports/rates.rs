@@ -13,9 +13,9 @@ use crate::support::print;
 
 const GROUPS_MAX: usize = 20;
 
-/// The whole text: rates, groups of failures, notes, and the number of runs. `now` has the number
-/// and the time of the runs that this command did itself; the text says how fast they were. If the
-/// user named a battery, the commands that repeat a run name it too.
+/// The whole report: rates, groups of failures, notes, and the number of runs. `now` has the number
+/// and the duration of the runs that this command did itself, from which the report shows the
+/// speed. If the user named a `battery`, the replay commands name it too.
 pub(crate) fn text(
     tally: &Tally,
     tests: &[String],
@@ -102,7 +102,7 @@ fn group_text(signature: &str, group: &Group, battery: Option<&str>) -> String {
     text + "\n"
 }
 
-/// Keeps two significant digits: `0.030 %`.
+/// Formats a share as a percentage with two significant digits: `0.030 %`.
 fn percent(share: f64) -> String {
     let percent = 100.0 * share;
     if percent <= 0.0 {

@@ -7,7 +7,8 @@ pub(crate) fn upper_bound(failed: u64, runs: u64) -> f64 {
     if runs <= failed {
         return 1.0;
     }
-    // The higher the rate, the less likely are so few failures. So a binary search finds the rate.
+    // The probability of at most `failed` failures falls as the rate rises, so bisection finds the
+    // rate.
     let mut low = 0.0;
     let mut high = 1.0;
     while low < high {
@@ -24,12 +25,12 @@ pub(crate) fn upper_bound(failed: u64, runs: u64) -> f64 {
     high
 }
 
-/// The probability of one in twenty.
+/// The significance level of the 95 % bound.
 const SELDOM: f64 = 0.05;
 
-/// The probability of `failed` failures or fewer in `runs` runs at this rate. If it is more than
-/// [`SELDOM`], the function stops early and returns a part of it. It keeps the terms as logarithms,
-/// because most of them are too small for a floating point number.
+/// The probability of at most `failed` failures in `runs` runs at this rate. Once the sum exceeds
+/// [`SELDOM`], the function returns the partial sum. It keeps the terms as logarithms, because most
+/// of them would underflow.
 fn at_most(failed: u64, runs: u64, rate: f64) -> f64 {
     let odds = rate.ln() - (-rate).ln_1p();
     let mut term = runs as f64 * (-rate).ln_1p();

@@ -22,11 +22,11 @@ fn blocks(report: &Report) -> Vec<Block> {
         Block::Heading(1, report.student_name().to_owned()),
         Block::Paragraph(headline(report)),
     ];
-    // That message names the files of other students.
+    // The message of an unmatched student is left out, because it names other students' files.
     if !report.message.is_empty() && report.status != Status::NotMatched {
         blocks.push(Block::Code(report.message.clone()));
     }
-    // Otherwise no test has run, or its runs do not count.
+    // With any other status, no test has run or the runs do not count.
     if report.status.is_of_runs() {
         blocks.extend(missing_crates(report));
         let causes = report.causes();

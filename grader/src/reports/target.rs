@@ -1,4 +1,4 @@
-//! The column that gets the grades: converts between a student's points and the cell.
+//! The gradebook column that gets the grades. Converts between a student's points and the cell.
 
 use super::number;
 use crate::results::{EXCUSED, Report, Ruling};
@@ -9,7 +9,7 @@ use crate::support::text::decimal;
 pub(crate) struct Target<'a> {
     pub(crate) column: &'a GradeColumn,
     pub(crate) lms: Lms,
-    /// The number that the cell gets for all points. `None` if the points are not scaled.
+    /// The value of a cell with full points. `None` if the points are not scaled.
     pub(crate) scale: Option<f64>,
 }
 
@@ -18,7 +18,7 @@ impl Target<'_> {
         self.lms.platform().arithmetic()
     }
 
-    /// The student's grade as an import has it.
+    /// The student's grade as it is written to the gradebook file.
     pub(crate) fn grade(self, report: &Report) -> Option<String> {
         let grade = report.grade()?;
         Some(if grade == EXCUSED {
@@ -32,7 +32,8 @@ impl Target<'_> {
         report.final_points() * self.factor(report)
     }
 
-    /// A student who is excused from a deadline has a lower maximum than the others.
+    /// The factor that scales the student's points to the column. It depends on the student,
+    /// because an excused deadline lowers the maximum.
     fn factor(self, report: &Report) -> f64 {
         match (self.scale, report.score.points_max) {
             (None, _) | (_, 0) => 1.0,
@@ -40,7 +41,7 @@ impl Target<'_> {
         }
     }
 
-    /// The decision that gives the student this grade. It has no more decimals than it needs.
+    /// The ruling that makes the student's cell show `grade`, with as few decimals as possible.
     pub(crate) fn ruling_for(self, report: &Report, grade: &str) -> Option<Ruling> {
         let Some(Ruling::Points(exported)) = self.ruling(grade) else { return self.ruling(grade) };
         let factor = self.factor(report);
@@ -57,15 +58,17 @@ impl Target<'_> {
             && self.column.points_max.is_some_and(|it| it < points && number(it) != number(points))
     }
 
-    /// The maximum, if an import has it in place of extra credit. A column that is too small for
-    /// the lab needs scaling: a cap would give full points for a part of the work.
+    /// The column's maximum, if the import must use it because the platform refuses extra credit. A
+    /// column that is too small for the lab is never capped, because that would give full points
+    /// for a part of the work. It needs scaling.
     pub(crate) fn cap(self, report: &Report) -> Option<f64> {
         let maximum = self.column.points_max?;
         let fits = self.scale.is_some() || f64::from(report.score.points_max) <= maximum;
         (fits && self.is_too_high(report)).then_some(maximum)
     }
 
-    /// The meaning of a grade in an export. `None` if it is no number of points, like a letter or a percentage.
+    /// The ruling that a grade in an export stands for. `None` if the grade is not a number of
+    /// points, such as a letter or a percentage.
     pub(crate) fn ruling(self, grade: &str) -> Option<Ruling> {
         if grade == EXCUSED {
             return Some(Ruling::Excused);
@@ -81,7 +84,7 @@ pub(crate) fn can_get_automatic_zero(lms: Lms, report: &Report) -> bool {
     let Some(upload) = report.upload() else { return false };
     let arithmetic = lms.platform().arithmetic();
     let is_known_punctual = if arithmetic.deducts_for_lateness {
-        // The mark is only about the sender, and not about a partner.
+        // The download's late mark tells only whether the sender was late, and not a partner.
         report.id() == Some(&upload.sender)
     } else {
         report.late.is_some() || report.days_late().is_some()
