@@ -18,7 +18,7 @@ struct TestRuns {
 }
 
 impl Estimate {
-    /// `tests` has the test of each open run.
+    /// An estimate for the remaining runs. `tests` yields the test of each of them.
     pub(crate) fn of<'a>(tests: impl Iterator<Item = &'a str>) -> Self {
         let mut estimate = Self::default();
         for test in tests {
@@ -27,14 +27,14 @@ impl Estimate {
         estimate
     }
 
-    /// A run of `test` is over, or is not needed.
+    /// Records that a run of `test` is over, or is not needed.
     pub(crate) fn close(&mut self, test: &str) {
         if let Some(runs) = self.0.get_mut(test) {
             runs.open_count = runs.open_count.saturating_sub(1);
         }
     }
 
-    /// A run of `test` has taken this many `seconds`.
+    /// Records that a run of `test` took this many `seconds`.
     pub(crate) fn measure(&mut self, test: &str, seconds: f64) {
         if let Some(runs) = self.0.get_mut(test) {
             runs.timed_count += 1;
@@ -42,7 +42,8 @@ impl Estimate {
         }
     }
 
-    /// `elapsed` is the time since the first run began. Several runs overlap in it.
+    /// The estimated time until all runs are done, or `None` if too few are timed. `elapsed` is the
+    /// wall time since the first run began, so the estimate accounts for runs in parallel.
     pub(crate) fn left(&self, elapsed: Duration) -> Option<Duration> {
         let mut spent = 0.0;
         let mut remaining = 0.0;

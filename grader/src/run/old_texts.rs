@@ -1,11 +1,12 @@
-//! Reads the failures and notes in the logs of releases up to 0.3.1, which have only words. No other
-//! file may look into such a text.
+//! Parses the failures and notes in the logs of releases up to 0.3.1, which store them only as
+//! text. No other file may parse such a text.
 
 use lab_record::{Fact, FactKind, Failure, Note, RuleText};
 
 use super::verdict::Verdict;
 
-/// The parts of a failure that the grader sorts and counts by. Reports show its text itself.
+/// Recovers the fields by which the grader groups and counts a failure. Reports still show the
+/// original text.
 pub(super) fn failure(test: &str, verdict: Verdict, text: &str, rule: Option<&str>) -> Failure {
     let mut lines = text.lines();
     let headline = lines.next().unwrap_or_default();

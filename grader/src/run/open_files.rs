@@ -1,5 +1,5 @@
-//! Makes room for the pipes of many runs. macOS allows a process only 256 open files unless it asks for
-//! more.
+//! Raises the limit on open files, to make room for the pipes of many runs. By default, macOS
+//! allows a process only 256.
 
 use std::sync::Once;
 
@@ -7,11 +7,11 @@ use rustix::process::{Resource, Rlimit, getrlimit, setrlimit};
 
 use crate::support::print::remark;
 
-/// macOS may refuse a higher limit, even if it reports none.
+/// macOS may refuse a limit above this, even if it reports no hard limit.
 const LIMIT_OF_MACOS: u64 = 10_240;
-/// For logs, reports and folders.
+/// The descriptors that are reserved for logs, reports and folders.
 const RESERVED: u64 = 32;
-/// Both ends of each pipe and socket, while a process starts.
+/// The descriptors that a job needs while it starts: both ends of each pipe and socket.
 const PER_JOB: u64 = 12;
 
 /// Raises the limit as far as it can, and returns how many of `jobs` can run at once.
@@ -32,7 +32,7 @@ pub(super) fn make_room_for(jobs: usize) -> usize {
     possible.min(jobs)
 }
 
-/// Returns the new limit, which may be lower or higher.
+/// Tries to raise the soft limit to `wanted`, and never lowers it. Returns the resulting limit.
 fn raise_to(wanted: u64) -> u64 {
     let Rlimit { current, maximum } = getrlimit(Resource::Nofile);
     let current = current.unwrap_or(u64::MAX);

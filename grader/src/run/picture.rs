@@ -1,8 +1,7 @@
-//! The picture of a failed run: the grader repeats the run, and its process writes down what
-//! happens.
+//! Gets the picture (the timeline) of a failed run, by repeating the run with recording on.
 //!
-//! A submission has control over that process. So the record of the process has only data; the
-//! grader checks them, limits their size, and makes the page or the text from them.
+//! The submission controls the process of that run. So the process returns only data. The grader
+//! checks the data, limits its size, and renders the page or the text itself.
 
 use std::io;
 use std::path::Path;

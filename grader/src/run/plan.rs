@@ -60,7 +60,7 @@ pub(crate) struct Plan {
     pub(crate) seeds: Seeds,
     /// How many runs happen at once.
     pub(crate) widths: PerClock<usize>,
-    /// These two are for the reports.
+    /// The plan only passes `shows_seeds` and `framework_hash` on to the reports.
     pub(crate) shows_seeds: bool,
     pub(crate) framework_hash: String,
 }

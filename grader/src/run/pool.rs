@@ -9,9 +9,9 @@ use crate::run::plan::default_widths;
 use crate::run::supervise::again_while_refused;
 use crate::support::interrupt::interrupted;
 
-/// Does all runs, `width` at once, and calls `tell` with each result and the number of its attempt.
-/// `tell` returns whether the run is decided. The others are repeated when all runs are over: a few
-/// at once, and the last time alone.
+/// Calls `make` for each task, `width` at once, and calls `tell` with each result and the number of
+/// its attempt. `tell` returns whether the run is decided. Undecided runs are repeated after all
+/// others, up to three times: twice with a few at once, and then one at a time.
 ///
 /// `make` returns `None` if the user interrupted it. An error means that no thread can be started.
 pub(crate) fn run_all<T: Send, R: Send>(
@@ -49,8 +49,8 @@ pub(crate) fn in_parallel<T: Send, R: Send>(
     let width = make_room_for(width.min(tasks.size_hint().1.unwrap_or(usize::MAX)));
     let tasks = Mutex::new(Some(tasks));
     let next = || if interrupted() { None } else { tasks.lock().as_mut()?.next() };
-    // A worker waits until somebody takes its result. So it stops soon after the last one that is
-    // taken.
+    // The channel has no buffer, so a worker cannot run ahead of `take`, and stops soon after
+    // `take` returns false.
     let (results, inbox) = bounded(0);
     std::thread::scope(|scope| {
         for number in 0..width {

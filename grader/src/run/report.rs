@@ -14,7 +14,7 @@ use crate::run::verdict::{Judgement, Verdict, clean};
 
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub(crate) struct RunReport {
-    /// Empty in a report that lists the runs under their test.
+    /// The full name of the test. It is not serialized, because the JSON has it outside of the run.
     #[serde(skip)]
     pub(crate) test: String,
     pub(crate) clock: Clock,
@@ -23,10 +23,11 @@ pub(crate) struct RunReport {
     pub(crate) attempts: u32,
     pub(crate) rule: Option<String>,
     pub(crate) text: String,
-    /// The same as `text` and `notes`, as data. The logs of earlier releases have only the words.
+    /// The failure in `text`, as data. The logs of earlier releases have only the text.
     #[serde(default)]
     failure: Option<Failure>,
     notes: Vec<String>,
+    /// The `notes` as data. The logs of earlier releases have only their text.
     #[serde(default)]
     typed_notes: Vec<Note>,
     pub(crate) replay: String,
@@ -76,18 +77,19 @@ struct OverloadReport {
     own_cpu_s: f64,
 }
 
-/// The last line of a failure: a replay repeats the same run only if both values are the same.
+/// The last line of a failure's text, with the framework version and the event hash. A replay is
+/// the same run only if both match.
 fn version(event_hash: Option<u64>) -> String {
     let hash = event_hash.map(|hash| format!(", event hash {}", hash_text(hash)));
     format!("version framework {}{}", env!("CARGO_PKG_VERSION"), hash.unwrap_or_default())
 }
 
-/// To the microsecond.
+/// `time` in seconds, rounded to the microsecond.
 pub(crate) fn seconds(time: Duration) -> f64 {
     (time.as_secs_f64() * 1e6).round() / 1e6
 }
 
-/// The time of all these runs. Without runs, `sum` would give -0.0.
+/// The total wall time of these runs. It uses `fold`, because `sum` gives -0.0 without runs.
 pub(crate) fn wall_s<'a>(runs: impl IntoIterator<Item = &'a RunReport>) -> f64 {
     runs.into_iter().fold(0.0, |sum, run| sum + run.wall_s)
 }
@@ -144,7 +146,7 @@ impl RunReport {
         RunReport::new(run, judgement, &EndedRun::default())
     }
 
-    /// Adds the lines of the submission that its failure names. `read` returns one of its files.
+    /// Quotes the source lines that the failure refers to. `read` returns a file of the submission.
     pub(crate) fn quote(&mut self, read: impl Fn(&str) -> Option<String>) {
         let Some(failure) = &mut self.failure else { return };
         let before = failure.to_string();
@@ -174,7 +176,7 @@ impl RunReport {
         }
     }
 
-    /// Why it failed, if the penalty for that is capped.
+    /// The details of the failure if it is minor, which means that its penalty is capped.
     pub(crate) fn minor(&self) -> Option<&Minor> {
         if !self.verdict.is_failure() {
             return None;
@@ -182,6 +184,7 @@ impl RunReport {
         self.failure.as_ref()?.minor.as_ref()
     }
 
+    /// Whether the run failed, and the cap on minor failures does not apply.
     pub(crate) fn fails_in_full(&self) -> bool {
         self.verdict.is_failure() && self.minor().is_none()
     }

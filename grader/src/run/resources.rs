@@ -13,20 +13,20 @@ use parking_lot::Mutex;
 use crate::sandbox::{Stat, YoungerProcesses, families, processes};
 
 const PAUSE_MIN: Duration = Duration::from_millis(50);
-/// One core spends at most one part in this many on measurements.
+/// The thread pauses this many times as long as a measurement took, which bounds its CPU share.
 const PAUSE_PER_LOOK: u32 = 20;
 
-/// The measurements of a group: the last one of its memory, and otherwise the largest ones. A short
-/// run can end between two measurements.
+/// The resources that a process group has used. `memory_bytes` is the latest measurement, and the
+/// other fields are maxima. A short run can end between two measurements.
 #[derive(Clone, Copy, Debug, Default)]
 pub(crate) struct Usage {
     pub(crate) memory_bytes: u64,
     pub(crate) memory_bytes_max: u64,
     pub(crate) cpu: Duration,
-    /// Processes and threads at the same time.
+    /// The most processes and threads at one time.
     pub(crate) tasks_max: u64,
-    /// Processes at the same time. Only those count that were there in two measurements: a process
-    /// that is about to execute another program looks like two for a moment.
+    /// The most processes at one time. A process counts only if two measurements in a row saw it,
+    /// because one that is about to execute another program looks like two for a moment.
     pub(crate) processes_max: u64,
 }
 
@@ -34,7 +34,8 @@ pub(crate) struct Usage {
 #[derive(Debug)]
 pub(crate) struct Watch(Arc<Mutex<Groups>>);
 
-/// A group is watched as long as somebody else has its measurements too.
+/// The usage of each watched process group, by its ID. A group is watched until the caller of
+/// `Watch::watch` drops its `Arc`.
 type Groups = HashMap<u32, Arc<Mutex<Usage>>>;
 
 impl Watch {
@@ -45,7 +46,7 @@ impl Watch {
         Watch(groups)
     }
 
-    /// The measurements of the process with this number and of its group, from now on.
+    /// Starts to measure the process with this ID and its group. Returns the live measurements.
     pub(crate) fn watch(&self, group: u32) -> Arc<Mutex<Usage>> {
         let used = Arc::new(Mutex::default());
         self.0.lock().insert(group, used.clone());
@@ -90,8 +91,8 @@ fn measure(groups: &Groups, all: &[Stat], seen_before: &HashSet<u32>) {
     }
 }
 
-/// How long a thread of a process, or of its descendants, was ready to run and did not get a core:
-/// the longest of these times. `None` if the system does not count them.
+/// The longest time that any thread of a process or of its descendants has spent runnable, waiting
+/// for a core. `None` if the system does not count this.
 pub(crate) fn waited_for_a_core(process: u32) -> Option<Duration> {
     let family = families(&processes(), [process].into_iter()).remove(&process)?;
     let tasks = family

@@ -1,4 +1,5 @@
-//! Does one run: gives an order to a process of its own, and judges the result.
+//! Executes one run: sends an *order* (test, clock and seed) to a battery process, and judges the
+//! result.
 
 use std::collections::BTreeMap;
 use std::io;
@@ -29,7 +30,8 @@ use crate::support::scratch::Scratch;
 
 /// Does the runs of a command, and has everything that they share.
 pub(crate) struct Runner {
-    /// The series that wait for an order. They end before the folder below is removed.
+    /// The series that wait for an order. This field must come before `scratch`, so that they end
+    /// before their folders are removed.
     idle: Mutex<Vec<Series>>,
     limits: RunLimits,
     sandbox: Sandbox,
@@ -37,14 +39,14 @@ pub(crate) struct Runner {
     pub(crate) trials_max: Option<NonZeroU32>,
     /// Whether the runs of randomized tests report their coverage points.
     pub(crate) measures_coverage: bool,
-    /// Whether the runs test the extended reference, which their replay commands must then say.
+    /// Whether the runs test the extended reference. Their replay commands then get `--extended`.
     pub(crate) is_extended: bool,
     /// The environment of each run. A grading has none, so that no score depends on a variable.
     pub(crate) variables: Vec<(String, String)>,
     watch: Watch,
     /// The folder in which each process has a folder of its own.
     scratch: Scratch,
-    /// The CPU time of all runs under a clock, and of all builds.
+    /// The CPU time of all runs under each clock, and under `None` that of all builds.
     cpu: Mutex<BTreeMap<Option<Clock>, Duration>>,
 }
 
@@ -52,9 +54,11 @@ pub(crate) struct Runner {
 pub(crate) enum Purpose {
     /// The grader judges the run.
     Verdict,
-    /// The same, but limits on counts and sizes do not apply: the virtual clock has accepted those.
+    /// Like `Verdict`, but without the limits on counts and sizes, which the runs under the virtual
+    /// clock have already checked.
     Timing,
-    /// The run must fail at its end, whatever the submission does.
+    /// A control: the harness fails the run whatever the submission does, so a pass shows
+    /// tampering.
     Control,
     /// The run goes on after a latent violation, and fails only for harm.
     Harm,
@@ -111,19 +115,19 @@ impl Runner {
         if run.clock == Clock::Virtual && !interrupted() {
             match self.make_in_series(battery, run, purpose) {
                 Ok(finished) => return Some(finished),
-                // A second try with state would only reach that limit again.
+                // A retry that records the servers' state would only hit the same limit again.
                 Err(why) => order.without_state = why == Unfinished::AtLimit,
             }
         }
         if run.clock == Clock::Real {
-            // These runs come last, and need the open files of the series that wait.
+            // Real-clock runs come last, and need the file descriptors that the idle series hold.
             let idle = std::mem::take(&mut *self.idle.lock());
             drop(idle);
         }
         self.make_by_order(battery, run, &order)
     }
 
-    /// Does the same in a sandbox of its own. Only then the result has what the run printed.
+    /// Like `make`, but never in a series. Only such a run has its printed output in the result.
     pub(crate) fn make_alone(
         &self,
         battery: &Path,
@@ -149,7 +153,7 @@ impl Runner {
         }
     }
 
-    /// Does a run in a series that waits, or in a new one.
+    /// Does a run in an idle series, or in a new one if none is idle.
     fn make_in_series(
         &self,
         battery: &Path,
@@ -189,10 +193,12 @@ impl Runner {
         Ok(Series { battery: battery.to_owned(), process, job, home })
     }
 
-    /// An error means that no process could be started.
+    /// Runs `order` in a new battery process. An error means that no process could be started.
     pub(super) fn run(&self, battery: &Path, order: &Order) -> io::Result<EndedRun> {
         let ended = self.run_once(battery, order)?;
-        // The replay of a failure shares its process and its limits, and its state must decide no verdict.
+        // After a failure, the harness replays the run in the same process to record the servers'
+        // state. That can hang or hit a limit, which must not decide the verdict, so retry without
+        // it.
         let has_recorded_state = order.clock == Clock::Virtual && !order.without_state;
         let may_be_stopped_by_state = match ended.end {
             RunEnd::ByItself(status) => status.code() == Some(STUCK_IN_DEBUG),
@@ -211,7 +217,7 @@ impl Runner {
         let home = self.home()?;
         let input = order.to_lines();
         let mut job = Job { input, ..self.job(battery, home.path(), "stdio", order.clock) };
-        // This filter only chooses the lines of a picture, so it holds for a submission too.
+        // `RUST_LOG` only selects the log lines in a picture, so even a submission may get it.
         if let (true, Ok(filter)) = (order.picture, std::env::var("RUST_LOG")) {
             job.env.push(("RUST_LOG".to_owned(), filter));
         }
@@ -225,8 +231,9 @@ impl Runner {
         Ok(home)
     }
 
-    /// A battery process that gets its orders in this `way`, which `lab_record` explains. It has no
-    /// arguments: the code under test could read there which test it runs in.
+    /// The job for a battery process. `way` says how it gets its orders: `stdio` or `series`, as
+    /// `lab_record` explains. It has no arguments, which could reveal the test to the code under
+    /// test.
     pub(super) fn job(&self, battery: &Path, folder: &Path, way: &str, clock: Clock) -> Job {
         let mut env = self.variables.clone();
         env.push((VARIABLE.to_owned(), way.to_owned()));
@@ -236,7 +243,7 @@ impl Runner {
             folder: folder.to_owned(),
             limits: self.limits.of(clock),
             is_run: true,
-            // How long such a run takes does not matter. Another grader may use the real clock.
+            // Virtual-clock runs do not depend on timing, but another grader's real-clock runs do.
             gives_way: clock == Clock::Virtual,
             ..Job::default()
         }
@@ -264,7 +271,7 @@ pub(super) fn order(run: &Run, purpose: Purpose) -> Order {
     order
 }
 
-/// Judges a run. `None` if there is nothing to judge.
+/// Judges an ended run. Returns `None` if the user interrupted it.
 fn finished(run: &Run, order: &Order, ended: EndedRun) -> Option<FinishedRun> {
     let mut judgement = judge(run, order, &ended)?;
     let coverage = judgement.record.as_mut().and_then(|record| record.finding.coverage.take());

@@ -17,8 +17,8 @@ pub(crate) enum Seeds {
     Secret(Vec<u8>),
 }
 
-/// The largest number of bits in a seed. Some programs read JSON numbers as floating point numbers;
-/// they read these seeds correctly.
+/// The number of bits in a secret seed. It is small enough for programs that read JSON numbers as
+/// floating point numbers.
 const BITS: u32 = 48;
 
 impl Seeds {
@@ -30,6 +30,7 @@ impl Seeds {
         };
         let mut hash = HMAC::new(secret);
         for part in [submission, test, clock.name()] {
+            // The length comes first, so that different parts cannot give the same bytes.
             hash.update((part.len() as u64).to_be_bytes());
             hash.update(part.as_bytes());
         }

@@ -1,4 +1,4 @@
-//! Finds the tests that the words on a command line name.
+//! Finds the tests that the command-line arguments name.
 
 use std::path::Path;
 
@@ -6,12 +6,13 @@ use crate::error::{GradeError, Indented};
 use crate::lab::optional;
 use crate::lab::points::{Grading, part_of};
 
-/// The tests that the words select: parts, full names, or names without their part.
+/// The tests that `words` select. Each word is a part, a full test name, or a test name without its
+/// part. Without words, all tests are selected.
 pub(crate) fn select(words: &[String], grading: &Grading) -> Result<Vec<String>, GradeError> {
     select_among(words, grading, Vec::new())
 }
 
-/// The same, with some `further` tests that have no points.
+/// Like `select`, but also offers the `further` tests, which have no points.
 pub(crate) fn select_among(
     words: &[String],
     grading: &Grading,
@@ -39,7 +40,7 @@ pub(crate) fn select_among(
     })
 }
 
-/// Adds the optional parts that the words name. A word that already means a test adds nothing.
+/// Adds the optional parts that `words` name. A word that already selects a test adds nothing.
 pub(crate) fn with_named_parts(
     grading: Grading,
     workspace: &Path,

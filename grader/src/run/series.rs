@@ -1,5 +1,6 @@
-//! Runs under the virtual clock, one after another in one sandbox. Each has a process of its own,
-//! which `lab_record` starts: a new sandbox takes longer than most runs.
+//! A *series* does many virtual-clock runs one after another in one sandbox, because a new sandbox
+//! takes longer to set up than most runs take. Each run still has its own process, which
+//! `lab_record` starts.
 
 use std::fs;
 use std::io::{self, Write};
@@ -12,7 +13,7 @@ use crate::run::resources::Usage;
 use crate::run::supervise::{EndedRun, Process, RunEnd};
 use crate::sandbox::Job;
 
-/// A battery that waits for orders.
+/// A battery process that waits for orders.
 pub(super) struct Series {
     pub(super) battery: PathBuf,
     pub(super) process: Process,
@@ -21,12 +22,12 @@ pub(super) struct Series {
     pub(super) home: TempDir,
 }
 
-/// The reason why a series has not finished a run. It is over then.
+/// The reason why a series did not finish a run. The series cannot be used again.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Unfinished {
     AtLimit,
-    /// The run left no record or did not end after it, or the user has interrupted. A run in a sandbox of
-    /// its own shows which of these it was.
+    /// The run left no record or did not exit after it, or the user interrupted it. The runner
+    /// repeats the run in its own sandbox to find out which.
     Other,
 }
 
@@ -40,7 +41,7 @@ impl Series {
     /// Does one run.
     pub(super) fn run(&mut self, order: &Order) -> Result<EndedRun, Unfinished> {
         if fs::read_dir(self.home.path())?.next().is_some() {
-            // An earlier run has left files, and each run finds an empty folder.
+            // An earlier run has left files behind, but each run must start in an empty folder.
             return Err(Unfinished::Other);
         }
         let since = self.process.now();

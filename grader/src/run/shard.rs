@@ -1,5 +1,5 @@
-//! The share of the runs that this process does. A flag names it, or the variables of a job array
-//! do.
+//! Determines the *shard*, the share of the runs that this process does. It comes from a flag, or
+//! from the environment variables of a job array.
 
 use std::fmt;
 use std::num::NonZeroU64;
@@ -63,8 +63,8 @@ const KNOWN: [Variables; 7] = [
 ];
 const SLURM_INDEX: &str = "SLURM_ARRAY_TASK_ID";
 
-/// The share that flags or variables name, and the service whose variables these are. Without them
-/// it is the whole.
+/// The shard that the flags or the environment name, and a description of the variable that named
+/// it, if one did. Without either, the shard has all runs.
 pub(crate) fn find(
     shard: Option<Shard>,
     shards: Option<NonZeroU64>,
@@ -109,7 +109,7 @@ fn from_variables(
                  of a larger one"
             )));
         }
-        // The lowest index of a repetition is not that of the whole array.
+        // If only some jobs are submitted again, Slurm's minimum is not that of the original array.
         first = first.min(1);
     }
     let count = match (shards, of_count) {

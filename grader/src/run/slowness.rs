@@ -1,7 +1,7 @@
 //! Finds the runs whose verdict may depend on how well the code was optimised.
 //!
-//! Code without optimisation does the same, but needs more CPU time and more stack. So a pass stays a
-//! pass, and so does a failed check under the virtual clock.
+//! Unoptimised code behaves the same, but needs more CPU time and more stack. So optimising cannot
+//! change a pass, or a failed check under the virtual clock.
 
 use std::time::Duration;
 
@@ -10,13 +10,14 @@ use lab_record::Clock;
 use crate::run::supervise::{EndedRun, RunEnd};
 use crate::run::verdict::{Judgement, Verdict};
 
-/// The time limits of the tests are seconds. A run that needs less CPU time than this in all did not
-/// miss one by computing.
+/// The tests' time limits are in the order of seconds. So a run that used less CPU time than this
+/// in total did not miss one because it computed too slowly.
 const NEGLIGIBLE_CPU: Duration = Duration::from_millis(500);
 
 pub(super) fn may_be_too_slow(clock: Clock, judgement: &Judgement, ended: &EndedRun) -> bool {
     if judgement.record.is_none() {
-        // A limit or a signal has stopped it, unless it has chosen an exit code.
+        // Without a record, the run was stopped by a limit or a signal, unless it exited with a
+        // code.
         return !matches!(ended.end, RunEnd::ByItself(status) if status.code().is_some());
     }
     match judgement.verdict {

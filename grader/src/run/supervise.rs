@@ -1,4 +1,5 @@
-//! Supervises one process and all its descendants: its private pipe, its output, and its limits.
+//! Supervises one process and all its descendants. Enforces its limits, and reads its output and
+//! its *private pipe*, on which the harness sends the record with the result of the run.
 
 use std::io::{self, BufRead, BufReader, Read, Write};
 use std::process::ExitStatus;
@@ -22,15 +23,15 @@ const GRACE: Duration = Duration::from_secs(1);
 /// machine with thousands of busy threads, a new one may wait half a minute for a core, and the
 /// record of a run that passed would be missing.
 const READ_TIMEOUT: Duration = Duration::from_secs(300);
-/// How long the grader repeats its request if the system refuses a process or a thread. If hundreds
-/// of runs are active, some of them end soon.
+/// How long the grader retries if the system refuses to start a process or a thread. If hundreds of
+/// runs are active, some of them end soon.
 const START_TIMEOUT: Duration = Duration::from_secs(60);
 /// The grader keeps this much of the beginning of the output, and as much of its end.
 const KEPT_BYTES: usize = 32 * 1024;
 /// The grader keeps this much of the private pipe: more than a record with a picture has, or the
 /// messages of a build.
 const RECEIVED_BYTES_MAX: usize = 16 << 20;
-/// How many lines of the private pipe wait for the grader.
+/// How many lines from the private pipe can be queued before the reading thread blocks.
 const LINES_MAX: usize = 8;
 
 #[derive(Debug, Default)]
@@ -125,10 +126,10 @@ pub(crate) fn again_while_refused<T>(mut start: impl FnMut() -> io::Result<T>) -
     }
 }
 
-/// A running job, with everything that the grader hears and measures of it.
+/// A running job, with its pipes and its measurements.
 pub(super) struct Process {
     pub(super) child: JobProcess,
-    /// For more orders. `None` if the job takes no more.
+    /// The pipe for further orders. `None` if the job takes only one.
     pub(super) input: Option<Box<dyn Write + Send>>,
     /// The lines of the private pipe. One that is longer than a record comes in pieces.
     pub(super) lines: Receiver<Vec<u8>>,
@@ -136,7 +137,7 @@ pub(super) struct Process {
     used: Arc<Mutex<Usage>>,
 }
 
-/// The time, and what a process has used, when a run began.
+/// The time and the process's counters at the start of a run. Limits are measured from here.
 pub(super) struct RunStart {
     pub(super) at: Instant,
     pub(super) cpu: Duration,
@@ -185,8 +186,8 @@ impl Process {
         }
         let bytes = self.memory_bytes();
         let limit_bytes = limits.memory_bytes;
-        // The measurement counts a page for each process that shares it, so it is larger than the
-        // value of the kernel. If the kernel limits the memory, only its value counts.
+        // The sum from `/proc` counts a shared page once for each process, so it is too high. If a
+        // cgroup limits the memory, leave the limit to the kernel.
         if self.child.cgroup.is_none() && limit_bytes < bytes {
             return Some(Limit::Memory { limit_bytes, bytes });
         }
@@ -200,8 +201,8 @@ impl Process {
         })
     }
 
-    /// Waits until the process ends, or a run of its series, and returns `None`; or returns the
-    /// reason why it must be ended.
+    /// Collects the private pipe into `record`. Returns `None` when the process ends, or when the
+    /// current run of a series does. Otherwise returns the reason why the process must be stopped.
     pub(super) fn follow(
         &self,
         job: &Job,
@@ -212,6 +213,7 @@ impl Process {
         let mut ends_by = None;
         loop {
             match self.lines.recv_timeout(look) {
+                // An empty line marks the end of a run in a series.
                 Ok(line) if job.takes_more && line == b"\n" => return Ok(None),
                 Ok(line) => {
                     keep(record, &line);
@@ -257,6 +259,7 @@ pub(crate) fn supervise(job: &Job, sandbox: Sandbox, watch: &Watch) -> io::Resul
 
     let Process { mut child, lines, output, used, .. } = process;
     let mut used = *used.lock();
+    // Count only the processes that the job has started itself.
     used.processes_max = used.processes_max.saturating_sub(child.processes());
     let status = child.end();
     let has_no_memory_left = child.cgroup.as_ref().is_some_and(JobGroup::ran_out_of_memory);
@@ -280,7 +283,7 @@ pub(crate) fn supervise(job: &Job, sandbox: Sandbox, watch: &Watch) -> io::Resul
     }
     let end = match followed? {
         Some(end) => end,
-        // The kernel ended any one of its processes, and without memory the others cannot continue.
+        // The kernel's OOM killer ended one of the job's processes, so report the memory limit.
         None if has_no_memory_left => {
             let limit_bytes = job.limits.memory_bytes;
             RunEnd::AtLimit(Limit::Memory { limit_bytes, bytes: limit_bytes })
@@ -291,7 +294,8 @@ pub(crate) fn supervise(job: &Job, sandbox: Sandbox, watch: &Watch) -> io::Resul
     Ok(EndedRun { end, record, output, wall, used })
 }
 
-/// Keeps one byte more than the limit, so that a reader notices that there was more.
+/// Appends `line` to `record`, up to one byte beyond the limit, so that a reader notices the
+/// overflow.
 fn keep(record: &mut Vec<u8>, line: &[u8]) {
     let room = RECEIVED_BYTES_MAX + 1 - record.len();
     record.extend_from_slice(&line[..line.len().min(room)]);

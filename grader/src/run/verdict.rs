@@ -14,7 +14,7 @@ use crate::run::supervise::{EndedRun, Limit, Output, RunEnd};
 use crate::sandbox::how_it_ended;
 use crate::support::text::is_invisible;
 
-/// The harness's outcome of a run, and the grader's own where there is no record.
+/// The outcome of a run. The harness's record supplies it, or the grader if there is no record.
 pub(crate) use lab_record::Outcome as Verdict;
 
 /// A verdict, and the reasons for it.
@@ -47,6 +47,7 @@ pub(crate) fn not_started(run: &Run, error: &std::io::Error) -> Judgement {
     own(run, Verdict::FrameworkError, FailureKind::LabError, headline, &[&fact], None, meaning)
 }
 
+/// The judgement of a run that has a valid record.
 fn trusted(run: &Run, record: Record, ended: &EndedRun) -> Judgement {
     let verdict = record.finding.outcome;
     if verdict == Verdict::Inconclusive
@@ -58,8 +59,8 @@ fn trusted(run: &Run, record: Record, ended: &EndedRun) -> Judgement {
     Judgement { verdict, failure, record: Some(record) }
 }
 
-/// The failure that the harness has found. Its `replay` becomes the command of the grader, which knows
-/// the expected event hash.
+/// The failure that the harness has found, cleaned for display. Its replay command is replaced with
+/// the grader's, which includes the expected event hash.
 fn of_harness(run: &Run, finding: &Finding) -> Failure {
     let mut failure = finding.failure.clone().unwrap_or_default();
     failure.change_texts(|text| *text = clean(text));
@@ -68,8 +69,8 @@ fn of_harness(run: &Run, finding: &Finding) -> Failure {
     Failure { test, outcome: finding.outcome, replay, ..failure }
 }
 
-/// The reason if the code under test itself made its run undecided. The harness does not see all
-/// such reasons.
+/// Returns a reason if the code under test made its own run inconclusive, by starting processes or
+/// too many threads. The harness cannot detect all of these cases itself.
 fn cause_in_run(record: &Record, ended: &EndedRun) -> Option<String> {
     let own_cpu = record.finding.lateness.map(|overload| overload.own_cpu);
     let of_others = own_cpu.map(|own_cpu| ended.used.cpu.saturating_sub(own_cpu));
@@ -83,6 +84,7 @@ fn cause_in_run(record: &Record, ended: &EndedRun) -> Option<String> {
     Some(format!("processes that it started used {:.1} s of CPU time", of_others.as_secs_f64()))
 }
 
+/// Turns an inconclusive run into an aborted one, because the code under test caused the overload.
 fn no_excuse(run: &Run, record: Record, why: &str) -> Judgement {
     let headline = "the code under test prevented a decision";
     let reported = of_harness(run, &record.finding);
@@ -94,6 +96,7 @@ fn no_excuse(run: &Run, record: Record, why: &str) -> Judgement {
     Judgement { record: Some(record), ..judgement }
 }
 
+/// The judgement of a run that has no valid record.
 fn not_completed(run: &Run, ended: &EndedRun, error: &RecordError) -> Judgement {
     const FORGED: &str = "other code than the harness wrote to its private pipe";
     let (headline, meaning) = match &ended.end {
@@ -179,6 +182,7 @@ fn kind_of_end(end: &RunEnd) -> FailureKind {
     }
 }
 
+/// The judgement of a run that hit its wall-clock limit because the machine was overloaded.
 fn starved(run: &Run, headline: &str, missed: &MissedLimit) -> Judgement {
     let waited = missed.lost.saturating_sub(missed.own_cpu);
     let fact = format!("a thread waited {:.1} s for a core that others used", waited.as_secs_f64());
@@ -225,8 +229,8 @@ fn last_lines(output: &Output) -> Vec<String> {
     [title].into_iter().chain(lines.into_iter().map(short)).collect()
 }
 
-/// The text of a process, without characters that move the cursor or change the colours, and
-/// without the folders of this machine.
+/// Makes text from a process safe to show: replaces control and invisible characters, which could
+/// move the cursor or change colours, and removes this machine's folders from paths.
 pub(crate) fn clean(text: &str) -> String {
     let shown = |symbol: char| match symbol {
         '\n' => '\n',
@@ -240,9 +244,9 @@ pub(crate) fn clean(text: &str) -> String {
     homes.iter().fold(text.chars().map(shown).collect(), |text, home| without_folders(&text, home))
 }
 
-/// A submission is compiled in a copy of the framework, in a scratch folder. Its paths become
-/// relative to the copy: `/srv/lab/target/grading/lab-grader-1a2b/.tmp3c4d/raft/src/log.rs` is
-/// `raft/src/log.rs`.
+/// Shortens the paths in `text`. `home` becomes `~`. A submission is compiled in a copy of the
+/// framework, and paths become relative to that copy:
+/// `/srv/lab/target/grading/lab-grader-1a2b/.tmp3c4d/raft/src/log.rs` becomes `raft/src/log.rs`.
 fn without_folders(text: &str, home: &str) -> String {
     let text = if home.len() < 2 { text.to_owned() } else { text.replace(home, "~") };
     let mut pieces = text.split(crate::support::scratch::PREFIX);
