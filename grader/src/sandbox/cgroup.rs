@@ -23,7 +23,7 @@ const MOUNTS: &str = "/proc/self/mountinfo";
 /// How long the last process of a group may take to end.
 const EMPTY_WITHIN: Duration = Duration::from_secs(2);
 
-/// The place for the groups of jobs.
+/// The cgroups below which the grader creates a group for each job.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Cgroups {
     /// The grader's own groups: a single one in version 2, one for each controller in version 1.
@@ -49,6 +49,7 @@ impl Cgroups {
             .ok_or_else(|| io::Error::other("no cgroups for memory and for tasks are mounted"))?;
         found.hand_down()?;
         found.remove_abandoned();
+        // Create and remove a trial group, with arbitrary limits.
         found.group(1 << 30, 100, 1).map(drop)?;
         Ok(found)
     }
@@ -75,8 +76,8 @@ impl Cgroups {
         Some(Self { own: vec![folder(mounts, "cgroup2", None, path_of("")?)?] })
     }
 
-    /// Version 2: lets the groups below have their own limits. Such a group can have no processes
-    /// itself, so the grader moves into a group below, if it is alone.
+    /// For version 2: enables the controllers for child groups. A group that does so may have no
+    /// processes itself, so the grader first moves into a child group, if it is the only process.
     fn hand_down(&self) -> io::Result<()> {
         let [own] = self.own.as_slice() else { return Ok(()) };
         let control = own.join("cgroup.subtree_control");
@@ -96,7 +97,7 @@ impl Cgroups {
             fs::write(leaf.join("cgroup.procs"), "0")?;
             fs::write(&control, "+memory +pids")?;
         }
-        let _ = fs::write(&control, "+cpu"); // some systems keep this controller to themselves
+        let _ = fs::write(&control, "+cpu"); // some systems do not delegate this controller
         Ok(())
     }
 
@@ -106,7 +107,7 @@ impl Cgroups {
             let name = group.file_name();
             let name = name.to_str().and_then(|name| name.strip_prefix("lab-")?.split_once('-'));
             if name.is_some_and(|(grader, _)| !Path::new("/proc").join(grader).exists()) {
-                let _ = fs::remove_dir(group.path()); // it is not empty if its processes still end
+                let _ = fs::remove_dir(group.path()); // this fails while its processes are exiting
             }
         }
     }
@@ -141,6 +142,7 @@ impl JobGroup {
         // Some kernels have no limit for swap, or no shares of the CPU.
         let _ = self.set("memory.swap.max", 0);
         let _ = self.set("memory.memsw.limit_in_bytes", memory_bytes); // memory and swap
+        // 100 and 1024 are the default weights in versions 2 and 1.
         let _ = self.set("cpu.weight", 100 * cpu_threads);
         let _ = self.set("cpu.shares", 1024 * cpu_threads);
         Ok(())
@@ -161,8 +163,8 @@ impl JobGroup {
         names.iter().find_map(|name| fs::read_to_string(self.file(name).ok()?).ok())
     }
 
-    /// A process that writes `0` to each of these files enters the group, with everything that it
-    /// starts.
+    /// The files through which a process joins the group. It writes `0` to each, and its future
+    /// children are then in the group too.
     pub(crate) fn procs_files(&self) -> Vec<PathBuf> {
         self.folders.iter().map(|folder| folder.join("cgroup.procs")).collect()
     }

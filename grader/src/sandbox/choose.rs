@@ -14,12 +14,12 @@ use crate::support::files::set_mode;
 use crate::support::scratch::Scratch;
 
 impl Sandbox {
-    /// Tries the sandboxes, and returns the strongest one that works here and is not stronger than
-    /// `at_most`; with a text about its limitations.
+    /// Returns the strongest sandbox that works on this machine and is not stronger than `at_most`,
+    /// and a description of its limitations.
     ///
     /// # Errors
     ///
-    /// If it is weaker than `at_least`.
+    /// If that sandbox is weaker than `at_least`.
     pub(crate) fn choose(
         at_most: Level,
         at_least: Option<Required>,
@@ -90,7 +90,8 @@ pub(crate) fn is_switched_off(name: &str) -> bool {
     std::env::var("LAB_SANDBOX_WITHOUT").is_ok_and(|names| names.split(',').any(|it| it == name))
 }
 
-/// The kernel's version, or the lower one in `LAB_LANDLOCK_VERSION`, for the same purpose.
+/// The kernel's landlock version, or a lower one from `LAB_LANDLOCK_VERSION`, with which a test
+/// imitates an older machine.
 #[cfg(target_os = "linux")]
 fn landlock_version() -> Result<u8, String> {
     match std::env::var("LAB_LANDLOCK_VERSION").ok().and_then(|text| text.parse::<u8>().ok()) {

@@ -14,13 +14,13 @@ pub(crate) struct Stat {
     pub(crate) cpu_ticks: u64,
     pub(crate) threads: u64,
     pub(crate) resident_pages: u64,
-    /// Since the system was started.
+    /// When the process started, in clock ticks since boot.
     start_ticks: u64,
 }
 
 impl Stat {
-    /// The second field is the name, in brackets. The name can contain any characters, also
-    /// brackets.
+    /// Parses the content of `/proc/PID/stat`. The second field is the name in parentheses, and may
+    /// contain any character, so the other fields are counted from the last `)`.
     pub(crate) fn parse(stat: &str) -> Option<Self> {
         let (process, _) = stat.split_once(' ')?;
         let (_, rest) = stat.rsplit_once(')')?;
@@ -43,11 +43,12 @@ pub(crate) fn processes() -> Vec<Stat> {
     entries().filter_map(|entry| stat_of(&entry)).collect()
 }
 
-/// Lists the processes that can be descendants of this one, again and again. Most processes of a
-/// machine are older, and reading them each time would slow down a stress run.
+/// Repeatedly lists the processes that started after this one, since only they can be its
+/// descendants. Most processes are older, and reading them each time would slow down a stress run.
 pub(crate) struct YoungerProcesses {
     own_start_ticks: u64,
-    /// The inodes of the older ones. A new process with the same number has another inode.
+    /// The `/proc` inodes of the older processes. A new process that reuses a PID has another
+    /// inode.
     older: HashSet<u64>,
 }
 
@@ -83,7 +84,7 @@ fn stat_of(entry: &DirEntry) -> Option<Stat> {
     Stat::parse(&fs::read_to_string(entry.path().join("stat")).ok()?)
 }
 
-/// For each root, given by its number: the process itself, its group, and all descendants of both.
+/// Maps the PID of each root to its family: the root, its process group, and all their descendants.
 pub(crate) fn families(
     processes: &[Stat],
     roots: impl Iterator<Item = u32>,

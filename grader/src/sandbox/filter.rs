@@ -26,7 +26,7 @@ const FORBIDDEN: &[c_long] = &[
     libc::SYS_removexattr,
     libc::SYS_lremovexattr,
     libc::SYS_fremovexattr,
-    // Landlock restricts it only from Linux 6.2.
+    // Landlock restricts `truncate` only from Linux 6.2.
     libc::SYS_truncate,
     libc::SYS_socket,
     // A filter cannot see the arguments of these two.
@@ -47,7 +47,7 @@ const OLD_CALLS: &[c_long] = &[
 #[cfg(not(target_arch = "x86_64"))]
 const OLD_CALLS: &[c_long] = &[];
 
-/// On x86-64, each call has a second number with this bit.
+/// On x86-64, each call has a second number with this bit set, for the x32 ABI.
 #[cfg(target_arch = "x86_64")]
 const X32: i64 = 0x4000_0000;
 
@@ -73,8 +73,8 @@ fn program() -> Result<BpfProgram, BackendError> {
     SeccompFilter::new(rules, SeccompAction::Allow, refuse, architecture)?.try_into()
 }
 
-/// A datagram socket can send to any path, even if it is one of a pair. The other pairs reach only each
-/// other, and std needs them to start a process.
+/// The rules that forbid datagram socket pairs. A datagram socket can send to any path, even if it
+/// is one of a pair. Other pairs reach only each other, and std needs them to start a process.
 fn datagram_pairs() -> Result<Vec<SeccompRule>, BackendError> {
     /// The other bits of the argument are flags.
     const TYPE_BITS: u64 = 0xf;
@@ -88,12 +88,12 @@ fn datagram_pairs() -> Result<Vec<SeccompRule>, BackendError> {
             kind.unsigned_abs().into(),
         )?])
     };
-    // For Unix sockets, Linux takes the second for the first.
+    // For Unix sockets, Linux treats `SOCK_RAW` as `SOCK_DGRAM`.
     [libc::SOCK_DGRAM, libc::SOCK_RAW].into_iter().map(rule).collect()
 }
 
-/// Rules for the flags of `open` in this argument. Linux empties a file for `O_TRUNC` even if it is
-/// not opened for writing, and older landlock only checks the right to write.
+/// The rules that forbid `O_TRUNC` without write access; `argument` is the position of the flags.
+/// Linux truncates the file even then, and older landlock checks only the right to write.
 fn truncates_without_writing(argument: u8) -> Result<Vec<SeccompRule>, BackendError> {
     let bits = |flags: libc::c_int| u64::from(flags.unsigned_abs());
     let rule = |mode| {

@@ -45,8 +45,8 @@ fn run() -> io::Result<i32> {
     if let Some(mut input) = child.stdin.take() {
         let _ = input.write_all(job.input.as_bytes()); // if it is dead, its record will be missing
         if job.takes_more {
-            // Between two files, the kernel would copy. It would then lock the pipe while it waits for
-            // more, and the job could not end.
+            // The box stops `io::copy` from splicing in the kernel. A splice would lock the pipe
+            // while it waits for more input, and the job could not exit.
             let mut input: Box<dyn Write + Send> = Box::new(input);
             std::thread::Builder::new().spawn(move || io::copy(&mut control, &mut input))?;
         }
@@ -70,7 +70,8 @@ fn confine(job: &Job, walls: Walls) -> io::Result<()> {
     reach.execute.extend(job.program.clone());
     rules::restrict(&reach, walls.landlock_version)?;
     if job.is_run {
-        // Landlock has set `no_new_privs`, so not even root gets them back with the next program.
+        // Drop all capabilities. Landlock has set `no_new_privs`, so not even root regains them on
+        // exec.
         let none = CapabilitySet::empty();
         set_capabilities(
             None,
@@ -86,7 +87,7 @@ fn confine(job: &Job, walls: Walls) -> io::Result<()> {
 fn set_limits(limits: &Limits) -> io::Result<()> {
     let wanted = [
         (Resource::Core, 0),
-        // A last resort: it is higher than the limit that the grader watches.
+        // The CPU limit is a last resort, so it is higher than the one that the grader enforces.
         (Resource::Cpu, 2 * limits.cpu.as_secs() + 10),
         (Resource::Fsize, limits.file_bytes),
         (Resource::Nofile, limits.open_files),
@@ -102,7 +103,7 @@ fn set_limits(limits: &Limits) -> io::Result<()> {
 
 /// Tests that the sandbox really works, instead of assuming it.
 fn look_around(job: &Job, walls: Walls) -> io::Result<()> {
-    // Another user may be unable to enter the folders above it.
+    // The run's user may be unable to enter the parents of its working folder.
     std::fs::metadata(&job.folder)?;
     must_not(std::fs::File::open("/proc/self/mem").is_ok(), "/proc can be read")?;
     must_not(std::fs::read_dir("/").is_ok(), "the root folder can be read")?;
@@ -117,7 +118,8 @@ fn look_around(job: &Job, walls: Walls) -> io::Result<()> {
     Ok(())
 }
 
-/// A new network namespace has no interface that is up, so even this fails there.
+/// Sends a datagram over loopback. A new network namespace has no interface that is up, so even
+/// this fails there.
 fn send_to_self() -> io::Result<usize> {
     let socket = UdpSocket::bind((Ipv4Addr::LOCALHOST, 0))?;
     socket.send_to(b"x", socket.local_addr()?)

@@ -21,10 +21,11 @@ pub(crate) struct Job {
     pub(crate) reach: AllowedPaths,
     pub(crate) limits: Limits,
     /// Whether this is a run of the battery, and not a build. A run is over after the first line on
-    /// its private pipe. It gets a user of its own, if the grader can give it one, so it cannot
-    /// read files of the grader's user; a build needs the toolchain in that user's home.
+    /// its private pipe. If possible, a run gets its own user, so that it cannot read the files of
+    /// the grader's user. A build keeps that user, because it needs the toolchain in that user's
+    /// home.
     pub(crate) is_run: bool,
-    /// Whether the job gives way to others that need the processor at the same time.
+    /// Whether the job has a lower CPU priority than other jobs.
     pub(crate) gives_way: bool,
 }
 

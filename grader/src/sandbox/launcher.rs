@@ -38,7 +38,7 @@ pub(super) fn main(args: &[String]) -> ExitCode {
 fn run(args: &[String]) -> io::Result<()> {
     let has_namespaces = args.first().is_some_and(|level| level == NAMESPACES);
     let user = args.get(1).and_then(|user| user.parse().ok());
-    // This comes first, because the new user must not be able to leave the cgroups.
+    // Join the cgroups before changing the user, who must not be able to leave them.
     for procs_file in args.iter().skip(2) {
         fs::write(procs_file, "0")?;
     }
@@ -68,8 +68,8 @@ fn become_user(user: u32) -> io::Result<()> {
     set_thread_groups(&[])?;
     set_thread_res_gid(gid, gid, gid)?;
     set_thread_res_uid(uid, uid, uid)?;
-    // After a change of the user, the files of this process in /proc belong to root. This gives
-    // them back; the maps of users, which it writes below, are among them.
+    // A change of user makes root the owner of this process's files in /proc. This call gives them
+    // back, which `take_namespaces` needs in order to write `uid_map` and `gid_map`.
     Ok(set_dumpable_behavior(DumpableBehavior::Dumpable)?)
 }
 
@@ -89,8 +89,8 @@ fn take_namespaces() -> io::Result<()> {
     fs::write("/proc/self/gid_map", format!("1000 {} 1", gid.as_raw()))
 }
 
-/// Closes the files for the job that were open when the grader started, for example a lock of the
-/// instructor's shell. The job only gets the three standard streams.
+/// Marks all inherited descriptors above 2 as close-on-exec, such as a lock file of the
+/// instructor's shell. So the job gets only the three standard streams.
 fn keep_open_files() -> io::Result<()> {
     for entry in fs::read_dir("/proc/self/fd")?.flatten() {
         let number = entry.file_name().to_str().and_then(|name| name.parse().ok());
@@ -120,7 +120,8 @@ fn end_all(init: &mut Child) -> io::Result<()> {
     let me = getpid().as_raw_nonzero().get().unsigned_abs();
     let by = Instant::now() + Duration::from_secs(8);
     loop {
-        // Only after this wait do the children of dead processes become children of this one.
+        // Reap the children that have ended. Their orphans become children of this process, so the
+        // loop repeats until there are none.
         while let Ok(Some(_)) = wait(WaitOptions::NOHANG) {}
         if matches!(wait(WaitOptions::NOHANG), Err(rustix::io::Errno::CHILD)) {
             return Ok(());
@@ -150,7 +151,7 @@ pub(super) fn say(fate: &Fate) {
     drop(told);
 }
 
-/// The socket, as a copy that a job does not inherit.
+/// A duplicate of the control socket, which is this process's stdin. The job does not inherit it.
 pub(super) fn control() -> io::Result<UnixStream> {
     let copy: OwnedFd = io::stdin().as_fd().try_clone_to_owned()?;
     Ok(UnixStream::from(copy))

@@ -58,8 +58,8 @@ pub(crate) struct Sandbox {
 }
 
 impl Sandbox {
-    /// The default sandbox for the battery of the working tree: nobody needs protection of their
-    /// own files from their own code.
+    /// No isolation. This is the default for the working tree, because users need no protection
+    /// from their own code.
     pub(crate) const PLAIN: Sandbox =
         Sandbox { level: Level::OnlyWatched, walls: Walls::NONE, cgroups: None };
 

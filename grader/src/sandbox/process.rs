@@ -20,7 +20,7 @@ use super::level::{Level, Sandbox};
 use super::walls::User;
 use super::{Fate, LAUNCHER, NAMESPACES};
 
-/// How much a job gives way to others (`man 7 sched`).
+/// The nice value of a job that gives way to others (`man 7 sched`).
 const NICENESS: i32 = 10;
 /// If the machine is busy, a job gets as much CPU time as this many busy threads. A job that gives
 /// way gets as much as one.
@@ -35,7 +35,7 @@ pub(crate) struct JobProcess {
     /// The connection to the launcher and the init process. When it closes, they end everything.
     control: Option<UnixStream>,
     pub(crate) cgroup: Option<JobGroup>,
-    /// How the leader ended. From then on its number can belong to another process.
+    /// How the leader ended. Once this is set, its PID may belong to another process.
     status: Option<ExitStatus>,
 }
 
@@ -57,8 +57,8 @@ impl JobProcess {
             Level::Contained => below_launcher(job, sandbox)?,
         };
         command.stdout(Stdio::piped()).stderr(Stdio::piped()).process_group(0);
-        // Other systems make a pipe private in a second step. A job that starts in between would keep it
-        // open, and the grader would wait for its end.
+        // Systems other than Linux set close-on-exec on a new pipe in a second step. A job that is
+        // spawned in between would keep the pipe open, and the grader would wait for that job too.
         static SPAWNING: Mutex<()> = Mutex::new(());
         let spawning = (!cfg!(target_os = "linux")).then(|| SPAWNING.lock());
         let mut leader = command.spawn()?;
@@ -74,7 +74,7 @@ impl JobProcess {
         }
         let input: Option<Box<dyn Write + Send>> = match (&control, input) {
             _ if !job.takes_more => None,
-            // The init process hands it on.
+            // The init process forwards the control socket to the job's stdin.
             (Some(control), _) => Some(Box::new(control.try_clone()?)),
             (None, input) => input.map(|input| Box::new(input) as _),
         };
@@ -83,19 +83,18 @@ impl JobProcess {
         Ok((JobProcess { leader, control, cgroup, status: None }, Pipes { input, record, output }))
     }
 
-    /// The number of the leading process; its group has the same number.
+    /// The PID of the leader, which is also the ID of its process group.
     pub(crate) fn id(&self) -> u32 {
         self.leader.id()
     }
 
-    /// How many processes the sandbox needs, with that of the job.
+    /// The number of processes in the sandbox if the job starts no others.
     pub(crate) fn processes(&self) -> u64 {
         if self.control.is_some() { 3 } else { 1 } // with the launcher and the init process
     }
 
-    /// Whether the leader has ended. This does not wait for the process, so the system cannot give
-    /// its number, which is also that of the group, to another process before [`JobProcess::end`] uses
-    /// it.
+    /// Whether the leader has ended. This does not reap it, so the system cannot reuse its PID,
+    /// which is also the ID of the group, before [`JobProcess::end`] signals that group.
     pub(crate) fn has_ended(&self) -> io::Result<bool> {
         let options = WaitIdOptions::EXITED | WaitIdOptions::NOHANG | WaitIdOptions::NOWAIT;
         Ok(waitid(WaitId::Pid(Pid::from_child(&self.leader)), options)?.is_some())
@@ -106,7 +105,7 @@ impl JobProcess {
     pub(crate) fn end(&mut self) -> io::Result<ExitStatus> {
         let Some(control) = self.control.take() else { return self.end_group() };
         let fate = if self.has_ended()? { Some(fate(&control)) } else { None };
-        // There may be a copy for more input, so it is not enough to close this one.
+        // `Pipes::input` may be a duplicate of this socket, so closing it would not be enough.
         let _ = control.shutdown(Shutdown::Both);
         // The launcher ends its descendants and then itself. If there are thousands of busy
         // processes, it would hardly get a core, so the grader ends the cgroup itself.
@@ -142,7 +141,7 @@ impl JobProcess {
 
 impl Drop for JobProcess {
     fn drop(&mut self) {
-        let _ = self.end(); // nobody asks any more how it ended
+        let _ = self.end(); // the exit status is not needed any more
     }
 }
 
@@ -170,14 +169,15 @@ fn below_launcher(
     Ok((command, Some(control), cgroup))
 }
 
-/// As far as the grader can know, nobody else has this user number.
+/// A UID that no other process has, as far as the grader can know. It combines the grader's PID
+/// with a counter, so that graders on the same machine do not share one.
 fn unused_user() -> u32 {
     static NEXT: AtomicU32 = AtomicU32::new(0);
     let number = NEXT.fetch_add(1, Ordering::Relaxed) % 1000;
     1_000_000_000 + std::process::id() % 1_000_000 * 1000 + number
 }
 
-/// The last message of the init process, or of the launcher if there is no init process.
+/// Reads how the job ended, from the first line that the init process or the launcher has sent.
 fn fate(control: &UnixStream) -> Option<Fate> {
     // All processes that can write here have ended, so the whole text is there.
     control.set_nonblocking(true).ok()?;

@@ -2,11 +2,11 @@
 
 use serde::{Deserialize, Serialize};
 
-/// Landlock lets a job move a file to another folder only from this version (Linux 5.19).
+/// The first landlock version that lets a job move a file to another folder (Linux 5.19).
 const LANDLOCK_MOVES: u8 = 2;
-/// Linux 6.7.
+/// The first landlock version that restricts TCP (Linux 6.7).
 const LANDLOCK_TCP: u8 = 4;
-/// Linux 6.12.
+/// The first landlock version that restricts signals (Linux 6.12).
 const LANDLOCK_SIGNALS: u8 = 6;
 
 /// The protections that work on this machine.
@@ -23,9 +23,9 @@ pub(super) struct Walls {
 /// The user of a run. Only root can give it another one.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub(super) enum User {
-    /// A number that no other process has.
+    /// A UID that no other process has.
     Own,
-    /// `nobody`. Many containers only have the numbers up to 65535.
+    /// The user `nobody`, as a fallback: many containers have only the UIDs up to 65535.
     Nobody,
     /// The grader's own user.
     Same,
@@ -35,7 +35,8 @@ impl Walls {
     pub(super) const NONE: Walls =
         Walls { landlock_version: 0, has_namespaces: false, has_filter: false, user: User::Same };
 
-    /// Whether a build can have landlock. The compiler moves files between folders.
+    /// Whether builds can run under landlock. The compiler must be able to move files between
+    /// folders.
     pub(super) fn confines_builds(self) -> bool {
         LANDLOCK_MOVES <= self.landlock_version
     }
