@@ -1,7 +1,9 @@
-//! Decides who is who. Every match of an upload, a row of a roster or a line of results is made here.
+//! Matches uploads, roster rows and existing results that belong to the same student. All such
+//! matching happens here.
 //!
-//! Each side describes itself by keys. Two keys match only if they are equal, and a key proves a match
-//! only if it leaves no choice. Anything less is a suggestion for the instructor.
+//! `identify` looks for each *seeker* among a list of *candidates*. Both are described by keys,
+//! such as an ID or a file name. Equal keys prove a match only if the match is unambiguous. Any
+//! other likeness is only a suggestion for the instructor.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -10,10 +12,11 @@ use std::collections::{BTreeMap, BTreeSet};
 pub(crate) enum Proof {
     /// The ID that a roster gives a student.
     Id,
-    /// The name or the path of a file, letter by letter.
+    /// The name or the path of a file, in its exact spelling.
     File,
     FileInAnyCase,
-    /// The name of results that have a number, like `ann-2`. It leaves one upload less for `ann`.
+    /// The name of a results folder with a number, like `ann-2`. Matching it before `Stem` leaves
+    /// one candidate fewer for `ann`.
     NumberedResults,
     /// The name of a file without its ending, or the name of its results.
     Stem,
@@ -27,6 +30,7 @@ pub(crate) enum Proof {
     OtherId,
     /// The full name of a person.
     Name,
+    /// The name of a results folder.
     Results,
     /// The letters of a name. They suggest a match, and never prove one.
     Likeness,
@@ -36,7 +40,7 @@ pub(crate) enum Proof {
 pub(crate) struct Key {
     proof: Proof,
     text: String,
-    /// Seekers with the same group can have one match together.
+    /// Seekers with the same group may all match the same candidate.
     group: Option<String>,
 }
 
@@ -51,11 +55,12 @@ impl Key {
     }
 }
 
-/// Everything that is known about who somebody is.
+/// The keys and accounts that identify one person or upload.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Identity {
     pub(crate) keys: Vec<Key>,
-    /// IDs that a person has only one of, by their issuers. If two differ, no key makes a match.
+    /// IDs of which a person has only one, by issuer. Two identities with different IDs from the
+    /// same issuer never match.
     pub(crate) accounts: BTreeMap<&'static str, String>,
 }
 
@@ -76,7 +81,7 @@ impl Identity {
     }
 }
 
-/// The numbers are places in the list of candidates.
+/// The result for one seeker. The numbers are indices into the list of candidates.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum Match {
     Sure(usize),

@@ -13,10 +13,10 @@ pub(crate) struct Student {
     /// The name in the roster.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) name: Option<String>,
-    /// `None` if no roster says it.
+    /// The days late according to the roster, if it states them.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) days_late: Option<u32>,
-    /// The same more exactly, if the learning platform has measured it.
+    /// The exact lateness, if the learning platform has measured it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) seconds_late: Option<u64>,
     /// The time in the name of the upload.

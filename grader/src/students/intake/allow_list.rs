@@ -9,14 +9,14 @@ const FILLED_BY_TOOLS: [&str; 2] = ["target", ".git"];
 /// called `._x`.
 const LITTER: [&str; 4] = ["__MACOSX", ".DS_Store", "Thumbs.db", "desktop.ini"];
 
-/// The use of an entry, by its name.
+/// What an entry of a submission is to the grader, judging by its name.
 #[derive(Debug, PartialEq, Eq)]
 pub(super) enum Place {
     /// A file in the `src` of a student's crate. `root` is the folder around the crate.
     Inside { root: String, path: String },
     /// Another file.
     Other,
-    /// In this folder, which is ignored with its whole content.
+    /// An entry in `folder`, which the grader skips entirely.
     Skipped { folder: String },
     /// A file of the operating system. Reports do not mention it.
     Litter,
@@ -27,7 +27,7 @@ pub(super) enum Place {
 const PART_BYTES_MAX: usize = 128;
 const NAME_BYTES_MAX: usize = 512;
 
-/// The use of the entry with this name. A name that leads out of the submission is refused.
+/// Classifies the entry with this name. A name that leads out of the submission is refused.
 pub(super) fn place(name: &str) -> Result<Place, Refusal> {
     let parts = parts(name);
     let has_drive = matches!(name.as_bytes(), [drive, b':', ..] if drive.is_ascii_alphabetic());
@@ -80,7 +80,7 @@ pub(super) fn is_hidden(parts: &[&str]) -> bool {
     parts.iter().any(|part| part.starts_with('.') && *part != "..")
 }
 
-/// Whether every system allows a file with this path of sources.
+/// Refuses a source path that is too long for some file systems, or has control characters.
 pub(super) fn check_writable(path: &str) -> Result<(), Refusal> {
     let is_long =
         NAME_BYTES_MAX < path.len() || path.split('/').any(|part| PART_BYTES_MAX < part.len());

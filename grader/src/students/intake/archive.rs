@@ -25,8 +25,8 @@ const HEADER_BYTES_MAX: u64 = 1 << 20;
 /// Some browsers and tools compress an archive a second time.
 const GZIP_LAYERS_MAX: usize = 2;
 
-/// Shows everything in the archive to `contents`. Its first bytes decide how it is read, not its
-/// name.
+/// Adds each entry of the archive to `contents`. The first bytes of the file determine its format,
+/// not its name.
 pub(super) fn walk(mut file: &File, contents: &mut Contents) -> Result<(), Refusal> {
     file.rewind()?;
     let mut start = first_bytes(&mut file)?;
@@ -92,7 +92,8 @@ fn walk_tar(from: impl Read, contents: &mut Contents) -> Result<(), Refusal> {
     Ok(())
 }
 
-/// Reads entry by entry, because two entries can have the same name.
+/// Adds each entry of a zip archive. It iterates instead of looking up names, because two entries
+/// can have the same name.
 fn walk_zip(file: &File, contents: &mut Contents) -> Result<(), Refusal> {
     let mut archive = ZipIterable::try_new(BufReader::new(file), Config::default())?;
     let files = archive.files()?;

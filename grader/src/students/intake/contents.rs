@@ -36,13 +36,13 @@ pub(super) struct Contents {
     sources: Vec<Source>,
     /// All other files; those whose names end with `.rs` with their content.
     others: Vec<(String, Option<Content>)>,
-    /// Copies of the archives, unless there are sources before them.
+    /// Temporary copies of the inner archives. Once a source is found, no more are copied.
     archives: Vec<Archive>,
     archive_bytes: u64,
     /// Folders that the grader did not enter.
     skipped: BTreeSet<String>,
     links: Vec<String>,
-    /// The first name, and the bytes of `../` that it begins with.
+    /// The name of the first entry, and the length in bytes of its leading `../` parts.
     first: Option<(String, usize)>,
     entry_count: usize,
     names_bytes: usize,
@@ -64,16 +64,17 @@ pub(super) struct Archive {
 }
 
 pub(super) enum Choice {
-    /// They may lack `raft`, which can be in another archive of the submission.
+    /// The sources were found. They may lack `raft`, which can be in another archive of the
+    /// submission.
     Sources(Sources),
-    /// The sources can only be in these.
+    /// There are no sources, unless they are in these inner archives.
     Archives(Vec<Archive>),
 }
 
 impl Contents {
-    /// Takes the next file or folder, and reads it with `open` if it may be part of the solution.
-    /// An error of this reading counts only if the file is chosen later. Returns whether to enter a
-    /// folder; an archive shows the files in it in any case.
+    /// Adds the next file or folder, and reads it with `open` if it may be part of the solution. A
+    /// read error is reported only if the file is chosen later. Returns whether the caller should
+    /// enter a folder; archives ignore this, because they list all files anyway.
     pub(super) fn add<'a>(
         &mut self,
         name: &str,
@@ -152,7 +153,8 @@ impl Contents {
         self.take(sources, &root, None)
     }
 
-    /// A student who has graded the lab at home has a copy of the sources in `DIR/NAME/sources`.
+    /// Skips the copies of the sources in `DIR/NAME/sources`, which a student gets from grading the
+    /// lab at home. They are kept if there are no other sources.
     fn pass_over_results(&mut self) {
         let is_copy = |source: &Source| matches!(parts(&source.root)[..], [.., _, _, "sources"]);
         if self.sources.iter().all(is_copy) {
@@ -238,8 +240,8 @@ fn is_archive(name: &str) -> bool {
     without_ending(name).is_some() && !is_hidden(&parts(name))
 }
 
-/// An archive in another one can only be searched when it is on its own. `all_bytes` counts the
-/// archives that lie next to each other.
+/// Copies an inner archive to a temporary file, because searching it needs a file of its own.
+/// `all_bytes` is the running total for all archives at the same level.
 pub(super) fn copy(from: impl Read, path: &str, all_bytes: &mut u64) -> Result<File, Refusal> {
     let mut copy = tempfile::tempfile()?;
     let room = INNER_ARCHIVE_BYTES_MAX.saturating_sub(*all_bytes);

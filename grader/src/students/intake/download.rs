@@ -1,4 +1,5 @@
-//! Sorts the files of a download by their senders, and each sender's files into attempts.
+//! Groups the files of a *download*, which has the uploads of a class, by sender. Then groups each
+//! sender's files into *attempts*, the files that were sent together.
 
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
@@ -30,16 +31,17 @@ pub(crate) struct Upload {
     pub(crate) order: Option<u64>,
     /// Whether the learning platform marks it as late.
     pub(crate) is_late: bool,
-    /// Whether this file counts although its attempt has another lab too.
+    /// Whether this file was chosen over another copy of the lab in the same attempt.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub(crate) is_chosen: bool,
-    /// If the instructor has chosen it, the `order` of the latest upload that was known then.
+    /// If the instructor chose an earlier attempt: the `order` of the latest one known at that
+    /// time.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) passed_over: Option<u64>,
 }
 
 impl Upload {
-    /// All uploads of one sender have the same key.
+    /// A key that is the same for all uploads of one sender.
     pub(crate) fn key(&self) -> String {
         format!("{:?} {}", self.lms, self.sender)
     }
@@ -59,9 +61,9 @@ impl Upload {
 #[derive(Clone, Debug)]
 pub(crate) struct Sent {
     pub(crate) upload: Upload,
-    /// With receipts and other documents.
+    /// All of the sender's files, including receipts and other documents.
     pub(crate) items: Vec<Item>,
-    /// The latest is first.
+    /// The attempts that may have code, latest first.
     attempts: Vec<Attempt>,
 }
 
@@ -72,8 +74,8 @@ fn order_of(attempt: &Attempt) -> Option<u64> {
     attempt.iter().filter_map(|(_, label)| label.order).max()
 }
 
-/// Returns what each sender has sent, and the names of the other files. Without a `class` to read
-/// the names with, each item is a submission of its own.
+/// Returns what each sender has sent, and the names of the ignored files. Without a `class`, the
+/// file names are not parsed, and each item is a submission of its own.
 pub(crate) fn by_sender(items: Vec<Item>, class: Option<&Class>) -> (Vec<Sent>, Vec<String>) {
     let label = |item: &Item| item.label(class?);
     let is_on_lms = items.iter().any(|item| label(item).is_some());
@@ -152,7 +154,8 @@ impl Sent {
         self.upload.passed_over = if self.upload.order < latest { latest } else { None };
     }
 
-    /// Only the attempt that has a file with this name.
+    /// A copy in which the attempt with the file `name` is chosen. `None` if no attempt has that
+    /// file.
     pub(crate) fn attempt_with(&self, name: &str) -> Option<Sent> {
         let (item, _) =
             self.attempts.iter().flatten().find(|(item, _)| folded(&item.name) == folded(name))?;
@@ -180,7 +183,8 @@ impl Sent {
         }
     }
 
-    /// The time of the attempt that counts, if its name has one. A later note makes nobody late.
+    /// The time of the attempt that counts, if its file name has one. A later attempt without code,
+    /// such as a note, does not make the student late.
     pub(crate) fn time(&self) -> Option<String> {
         let has_code = |it: &&Attempt| self.attempts.len() == 1 || !has_no_code(&take_attempt(it));
         let attempt = self.attempts.iter().find(has_code).or(self.attempts.first())?;

@@ -10,8 +10,8 @@ use super::refusal::Refusal;
 
 const DEPTH_MAX: usize = 32;
 
-/// Shows everything below `folder` to `contents`. Follows no link.
-/// `names` is the folder's path in the submission, with a slash after each name.
+/// Adds everything below `folder` to `contents`, without following links. `names` is the folder's
+/// path in the submission, with a slash after each name.
 pub(super) fn walk(folder: &Path, names: &str, contents: &mut Contents) -> Result<(), Refusal> {
     if DEPTH_MAX < names.matches('/').count() {
         return Err(Refusal::TooDeep { limit: DEPTH_MAX });

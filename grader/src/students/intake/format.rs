@@ -1,6 +1,6 @@
 //! Recognises archives by their first bytes, because their names are often wrong.
 
-/// The number of bytes that this needs.
+/// The number of bytes that `Format::of` needs: the size of a tar header.
 pub(super) const START_BYTES: u64 = 512;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

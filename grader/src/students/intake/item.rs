@@ -21,15 +21,15 @@ use crate::students::lms::{Class, Label};
 
 /// The endings of files that come with submissions, or with their download.
 const DOCUMENTS: [&str; 8] = ["pdf", "html", "htm", "yml", "yaml", "csv", "xls", "xlsx"];
-/// On a learning platform, students add these to their code. Elsewhere, such a file may be all that a student
-/// has sent, and gets a line.
+/// The endings of files that students attach to their code on a learning platform. Without a
+/// platform, such a file may be all that a student has sent, so it counts as a submission.
 const ATTACHMENTS: [&str; 10] =
     ["txt", "md", "rtf", "doc", "docx", "odt", "png", "jpg", "jpeg", "toml"];
 
 #[derive(Clone, Debug)]
 pub(crate) struct Item {
     pub(crate) name: String,
-    /// For an item in an archive, its name follows the archive's path.
+    /// The item's path. For an item in an archive, this is the archive's path joined with its name.
     pub(crate) path: PathBuf,
     is_folder: bool,
     packed: Option<Packed>,
@@ -38,7 +38,7 @@ pub(crate) struct Item {
 #[derive(Clone, Debug)]
 struct Packed {
     archive: Rc<RefCell<ZipArchive<BufReader<File>>>>,
-    /// The files of the item: their names below it, and their numbers in the archive.
+    /// The files of the item: their paths inside it, and their indices in the archive.
     files: Vec<(String, usize)>,
 }
 
@@ -64,7 +64,7 @@ impl Item {
         for _ in 0..=FOLDERS_AROUND_MAX {
             let is_crate = |name: &str| [BASE, STANDALONE].contains(&&*name.to_ascii_lowercase());
             if items.iter().any(|item| item.is_folder && is_crate(&item.name)) {
-                return None; // a student's own file has such a name by chance
+                return None; // this is one student's lab, whatever its other files are called
             }
             if items.iter().any(Item::is_of_lms) {
                 return Some(items);
@@ -97,7 +97,7 @@ impl Item {
         self.name.rsplit_once('.').map_or(String::new(), |(_, ending)| ending.to_lowercase())
     }
 
-    /// Whether it cannot have code in it.
+    /// Whether this item is a document, or a folder of documents, and so cannot contain code.
     pub(crate) fn is_document(&self, is_on_lms: bool) -> bool {
         if self.is_folder {
             let are_documents = |items: Vec<Item>| {
@@ -135,7 +135,7 @@ impl Item {
         }
     }
 
-    /// Shows `contents` what is in this folder or archive.
+    /// Adds everything in this folder or archive to `contents`.
     pub(super) fn unfold(&self, contents: &mut Contents) -> Result<(), Refusal> {
         match &self.packed {
             None => super::walk(&self.path, contents),
@@ -148,7 +148,7 @@ impl Item {
         }
     }
 
-    /// Shows it to `contents` under this name, as one of several files.
+    /// Adds this item to `contents` under `name`, as one of several files of an attempt.
     pub(super) fn add_as(&self, name: &str, contents: &mut Contents) -> Result<(), Refusal> {
         let inside = if name.is_empty() { String::new() } else { format!("{name}/") };
         if !self.is_folder {
@@ -184,7 +184,7 @@ impl Packed {
         Some(Packed { archive: Rc::new(RefCell::new(archive)), files })
     }
 
-    /// Its files, sorted into the files and folders at the top.
+    /// Groups the archive's files into its top-level files and folders.
     fn items(&self, path: &Path) -> Vec<Item> {
         let mut tops = BTreeMap::<&str, Vec<(String, usize)>>::new();
         for (name, number) in &self.files {

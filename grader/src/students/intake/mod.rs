@@ -40,9 +40,9 @@ pub(crate) fn take(path: &Path) -> Result<Sources, Refusal> {
     search::sources(contents)
 }
 
-/// Shows `contents` what is in the folder or the archive at `path`.
+/// Adds everything in the folder or the archive at `path` to `contents`.
 fn walk(path: &Path, contents: &mut Contents) -> Result<(), Refusal> {
-    // Not the whole path: its author reads this.
+    // The student reads the refusal, so it has only the file name, and not the instructor's path.
     let name = || path.file_name().unwrap_or_default().to_string_lossy().into_owned();
     match folder::kind(std::fs::symlink_metadata(path)?.file_type()) {
         Kind::Folder => folder::walk(path, "", contents),

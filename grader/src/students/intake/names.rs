@@ -1,14 +1,14 @@
-//! Shows names that strangers have chosen, and makes names of folders from them.
+//! Makes untrusted file names safe to print, and derives folder names from them.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::format::without_ending;
 use crate::support::text::{composed, folded, is_invisible, is_of_word};
 
-/// File systems allow 255 bytes, and a number may follow.
+/// The maximum length of a folder name. File systems allow 255 bytes, and a number may be appended.
 const FOLDER_BYTES_MAX: usize = 200;
 
-/// Files in a folder of results, next to the folders of the students.
+/// The grader's own files in a results folder. No student's folder may have one of these names.
 const RESERVED: [&str; 9] = [
     "class.html",
     "deadlines",

@@ -90,7 +90,7 @@ pub(crate) enum Refusal {
     Damaged(io::Error),
     #[error("the dates of its {count} uploads cannot be read; grade the one that counts alone")]
     UnknownOrder { count: usize },
-    /// Not the submission's fault.
+    /// An I/O error that is not the submission's fault.
     #[error("the machine cannot read it: {0}")]
     Unreadable(io::Error),
 }
@@ -108,7 +108,7 @@ impl From<io::Error> for Refusal {
 }
 
 impl Refusal {
-    /// Whether the grader could not look into an archive.
+    /// Whether the grader could not look into an archive, so that its content is unknown.
     pub(super) fn hides_the_content(&self) -> bool {
         matches!(
             self,
@@ -120,7 +120,8 @@ impl Refusal {
         )
     }
 
-    /// Whether the machine could not read the submission, which is not the submission's fault.
+    /// Whether the submission is not to blame: the machine could not read it, or the grader cannot
+    /// order its attempts.
     pub(crate) fn is_fault_of_machine(&self) -> bool {
         matches!(self, Refusal::Unreadable(_) | Refusal::UnknownOrder { .. })
     }

@@ -7,8 +7,9 @@ const SHOWN_MAX: usize = 8;
 /// If a folder has more files than this, only its own name is shown.
 const FILES_SHOWN_MAX: usize = 3;
 
-/// One sentence for each unusual fact. `ignored_files` are files and folders.
-/// The crates are in the folder `root`, unless the files in it are `taken_for` a crate.
+/// One sentence for each unusual fact about the submission's layout. `ignored_files` may include
+/// folders. `root` is the folder around the crates, or, if `taken_for` names a crate, the folder
+/// that was used as that crate's `src`.
 pub(super) fn remarks(
     root: &str,
     taken_for: Option<&str>,
@@ -27,8 +28,8 @@ pub(super) fn remarks(
     instead.into_iter().chain(ignored_files).collect()
 }
 
-/// `Cargo.toml, docs/ (12 files) and 3 more`. Names begin below `root`. Many files of one folder
-/// there are counted.
+/// Abbreviates a list of names: `Cargo.toml, docs/ (12 files) and 3 more`. The names are shown
+/// relative to `root`.
 fn short(names: &[String], root: &str) -> String {
     let names: Vec<_> = names.iter().map(|name| name.strip_prefix(root).unwrap_or(name)).collect();
     let folder = |name| str::split_inclusive(name, '/').next().unwrap_or_default();

@@ -9,7 +9,8 @@ use super::refusal::Refusal;
 use super::sources::Sources;
 use crate::lab::student_crates::{self, BASE, STANDALONE};
 
-/// For example the folder of a learning platform, an archive in it, and an archive in that one.
+/// How deeply archives may be nested: for example an archive, in an archive, in the folder of a
+/// learning platform.
 const LEVELS_MAX: usize = 3;
 
 /// Finds the sources in `contents`, or in the archives that it has.
@@ -45,8 +46,8 @@ impl Search {
         }
     }
 
-    /// Each crate may come from another archive, but none from two. An archive without readable
-    /// sources is an attachment, if the others have the lab.
+    /// Joins the sources of several archives. The crates may come from different archives, but no
+    /// crate from two. An archive without readable sources is ignored if the others have the lab.
     fn join(&mut self, archives: Vec<Archive>, level: usize) -> Result<Sources, Refusal> {
         let mut all = Sources::default();
         let mut origins = BTreeMap::<&str, String>::new();

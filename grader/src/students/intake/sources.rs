@@ -12,14 +12,14 @@ use crate::lab::student_crates;
 use crate::support::digest::digest;
 use crate::support::text;
 
-/// Sources of one crate and another, together.
+/// The limits on the sources. `FILES_MAX` and `ALL_BYTES_MAX` are for all crates together.
 const FILES_MAX: usize = 256;
 const FILE_BYTES_MAX: u64 = 1 << 20;
 const ALL_BYTES_MAX: u64 = 8 << 20;
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Sources {
-    /// By their names in a workspace: `raft/src/raft.rs`.
+    /// The text of each file, by its path in a workspace: `raft/src/raft.rs`.
     pub(crate) files: BTreeMap<String, String>,
     /// Sentences that tell the instructor how the sources were found.
     pub(crate) remarks: Vec<String>,
@@ -102,7 +102,8 @@ impl Sources {
     }
 }
 
-/// In another encoding than UTF-8, only the comments and strings of a source can differ.
+/// Decodes a source, or returns `None` for a binary file. Guessing the encoding is safe, because it
+/// affects only comments and strings.
 fn as_text(bytes: Vec<u8>) -> Option<String> {
     if !bytes.contains(&0)
         && let Ok(text) = str::from_utf8(&bytes)
@@ -113,7 +114,7 @@ fn as_text(bytes: Vec<u8>) -> Option<String> {
     (encoding == encoding_rs::UTF_8 || !text::is_binary(&decoded)).then_some(decoded)
 }
 
-/// Gives files the letter case of their modules. Returns a remark for each.
+/// Renames files to the letter case of their `mod` declarations. Returns a remark for each.
 fn respell(files: &mut BTreeMap<String, String>, modules: &Modules) -> Vec<String> {
     let mut remarks = Vec::new();
     for path in files.keys().cloned().collect::<Vec<_>>() {

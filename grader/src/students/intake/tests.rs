@@ -1,5 +1,4 @@
-//! Submissions as they really arrive: `tests/archives.toml` has them, with the tools that make
-//! them.
+//! Tests the intake on archives made by real tools. `tests/archives.toml` lists the commands.
 //!
 //! If a tool is not installed, the test leaves out its archives and says so. With `CI=true` it fails
 //! instead, and `cargo xtask setup` installs them all.
@@ -76,7 +75,7 @@ struct Archives {
     says: BTreeMap<String, String>,
 }
 
-/// Otherwise a test could leave out nearly everything unnoticed.
+/// The fewest archives that must be tested, so that missing tools cannot skip nearly all unnoticed.
 const TAKEN_MIN: usize = 15;
 
 const LIB: &str = "mod log;\npub fn make() {}\n";

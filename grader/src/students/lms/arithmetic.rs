@@ -4,9 +4,10 @@ use crate::support::text::decimal;
 
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Arithmetic {
-    /// Whether it can enter 0 at the due date. That 0 outlasts a late upload.
+    /// Whether the platform can enter 0 at the due date. That 0 stays even after a late upload.
     pub(crate) zeroes_missing_work: bool,
-    /// Whether it can deduct from an imported grade. Its download then marks each late upload.
+    /// Whether the platform can deduct from an imported grade. Its download then marks each late
+    /// upload.
     pub(crate) deducts_for_lateness: bool,
     /// Whether an export can have fewer decimals than the import had.
     pub(crate) rounds: bool,
@@ -15,12 +16,12 @@ pub(crate) struct Arithmetic {
     pub(crate) above_maximum: AboveMaximum,
 }
 
-/// The fate of an imported grade that exceeds the column's maximum.
+/// What the platform does with an imported grade that exceeds the column's maximum.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum AboveMaximum {
     Kept,
     MayBeCapped,
-    /// The student would get no grade, so the grader caps it.
+    /// The platform ignores the grade. The student would get none, so the grader caps it.
     Skipped,
 }
 
@@ -33,7 +34,8 @@ impl Arithmetic {
         above_maximum: AboveMaximum::Kept,
     };
 
-    /// Whether `cell` shows `points` at its own precision. A tie can go either way.
+    /// Whether the platform may have rounded `points` to the text in `cell`. A tie can go either
+    /// way.
     pub(crate) fn can_round(self, points: f64, cell: &str) -> bool {
         let decimals = cell.rsplit_once(['.', ',']).map_or(0, |(_, digits)| digits.len());
         let error_max = 0.5 * 0.1_f64.powf(decimals as f64) + 1e-9;

@@ -22,7 +22,7 @@ impl LearningPlatform for Blackboard {
         "Blackboard"
     }
 
-    /// `Lab 2A_aquill_attempt_2026-11-02-21-10-05_lab.zip`.
+    /// Parses a name like `Lab 2A_aquill_attempt_2026-11-02-21-10-05_lab.zip`.
     fn read_name(&self, name: &str, _: bool, class: &Class) -> Option<Label> {
         static NAME: LazyLock<Regex> =
             LazyLock::new(|| pattern(r"^([^_]*_.+?)_attempt_(\d{4}(?:-\d\d){5})(_.+|\.txt)$"));
@@ -49,7 +49,7 @@ impl LearningPlatform for Blackboard {
         folder_name(&upload.sender)
     }
 
-    /// A part of the title may be in front of the user name.
+    /// The sender is not reliable, because it may begin with a part of the assignment's title.
     fn has_lasting_senders(&self) -> bool {
         false
     }
@@ -126,7 +126,7 @@ impl LearningPlatform for Blackboard {
         Entered::read(earlier.map_or(cell, |(_, grade)| grade), &nothing, &["exempt", "ex"])
     }
 
-    /// Ultra has automatic zeros.
+    /// Blackboard Ultra can give automatic zeros.
     fn arithmetic(&self) -> Arithmetic {
         Arithmetic {
             zeroes_missing_work: true,
@@ -163,7 +163,7 @@ impl LearningPlatform for Blackboard {
     }
 }
 
-/// `Lab 2A [Total Pts: 15 Score] |8801`.
+/// Parses a heading like `Lab 2A [Total Pts: 15 Score] |8801`.
 fn grade_column(table: &Table, at: usize) -> Option<GradeColumn> {
     static HEADING: LazyLock<Regex> = LazyLock::new(|| pattern(r"^(.*?) ?(\[[^\[]*\]|) ?\|(\d+)$"));
     static MAXIMUM: LazyLock<Regex> = LazyLock::new(|| pattern(r"\d+(?:[.,]\d+)?"));

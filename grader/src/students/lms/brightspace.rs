@@ -22,7 +22,8 @@ impl LearningPlatform for Brightspace {
         "Brightspace"
     }
 
-    /// `51001-88001 - Ada Quill - Nov 2, 2026 910 PM`, or that name in front of the file's own.
+    /// Parses a name like `51001-88001 - Ada Quill - Nov 2, 2026 910 PM`, which the student's own
+    /// file name may follow.
     fn read_name(&self, name: &str, _: bool, _: &Class) -> Option<Label> {
         static NAME: LazyLock<Regex> = LazyLock::new(|| {
             let date = r"[^-]*\d{4}|\d{4}-\d\d-\d\d";
@@ -84,7 +85,7 @@ impl LearningPlatform for Brightspace {
             grades: table.places().filter_map(|at| grade_column(table, at)).collect(),
             is_of_course: true,
             import: Some(ImportForm {
-                // Its manual forbids names and addresses in an import.
+                // Brightspace's manual forbids names and addresses in an import.
                 before: table.columns(&["orgdefinedid", "username"]),
                 after: Vec::new(),
                 maxima_row: None,
@@ -111,7 +112,8 @@ impl LearningPlatform for Brightspace {
         Entered::read(cell, &["-"], &["exempt", "exempted"])
     }
 
-    /// A course chooses its automatic zeros and its decimals, and an item has "Can Exceed".
+    /// A course can set automatic zeros and the number of decimals. A grade item caps grades unless
+    /// "Can Exceed" is set.
     fn arithmetic(&self) -> Arithmetic {
         Arithmetic {
             zeroes_missing_work: true,
@@ -130,7 +132,7 @@ impl LearningPlatform for Brightspace {
         None
     }
 
-    /// The number in the names of its files is in no export.
+    /// Matches by group and name, because no export has the sender's number from the file names.
     fn keys_of_member(&self, member: &Member) -> Vec<Key> {
         let team = |group: &String| Key::new(Proof::Team, folded(group)).of_group(folded(group));
         let mut keys: Vec<Key> = member.groups.iter().map(team).collect();
@@ -156,7 +158,7 @@ fn plain_name(name: &str) -> String {
     folded(&name.replace(',', " ").split_whitespace().collect::<Vec<_>>().join(" "))
 }
 
-/// `Lab 2A Points Grade <Numeric MaxPoints:15 Weight:10>`.
+/// Parses a heading like `Lab 2A Points Grade <Numeric MaxPoints:15 Weight:10>`.
 fn grade_column(table: &Table, at: usize) -> Option<GradeColumn> {
     static MAXIMUM: LazyLock<Regex> = LazyLock::new(|| pattern(r"MaxPoints:([\d.,]+)"));
     let heading = table.heading(at);

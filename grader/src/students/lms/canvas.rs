@@ -16,7 +16,8 @@ use crate::support::text::{decimal, letters};
 
 pub(super) struct Canvas;
 
-/// The importer finds these by their order, and expects `Section` as the last one.
+/// The columns that identify a student. Canvas's importer finds them by position, and expects
+/// `Section` last.
 const IDENTITY: [&str; 9] = [
     "student",
     "lastname",
@@ -38,8 +39,8 @@ impl LearningPlatform for Canvas {
         "Canvas"
     }
 
-    /// `quillada_LATE_4101_900001_lab.zip`. A group's upload has the name of the group, and the ID of
-    /// one member.
+    /// Parses a name like `quillada_LATE_4101_900001_lab.zip`. A group's upload has the name of the
+    /// group, and the ID of one member.
     fn read_name(&self, name: &str, is_folder: bool, class: &Class) -> Option<Label> {
         static NAMELESS: LazyLock<Regex> = LazyLock::new(|| {
             pattern(&format!("^(LATE_|late_|){ANONYMOUS}_([A-Za-z0-9]{{5}})_{FILE}$"))
@@ -124,7 +125,7 @@ impl LearningPlatform for Canvas {
         Entered::read(cell, &[], &["ex", "excused"])
     }
 
-    /// See `score_missing` and `score_late_or_none` in its `submission.rb`.
+    /// See `score_missing` and `score_late_or_none` in Canvas's `submission.rb`.
     fn arithmetic(&self) -> Arithmetic {
         Arithmetic {
             zeroes_missing_work: true,
@@ -139,8 +140,8 @@ impl LearningPlatform for Canvas {
         Some("Re-Upload Submissions")
     }
 
-    /// Its `infer_comment_context_from_filename` takes the first two numbers between underscores
-    /// for a student, and for a file of that student's current submission.
+    /// Canvas's `infer_comment_context_from_filename` reads the first two numbers between
+    /// underscores as a student ID, and as the ID of a file in that student's current submission.
     fn feedback_file(
         &self,
         Recipient { upload, student, sender }: &Recipient<'_>,
@@ -172,7 +173,8 @@ impl LearningPlatform for Canvas {
     }
 }
 
-/// Each file has its own ID, and a download has only the files of one attempt.
+/// The label of one file. `attempt` is empty, because a download has only one attempt for each
+/// sender. The file's ID gives the order.
 fn label(person: &str, late: &str, sender: &str, file: &str) -> Label {
     // Canvas adds a number if the student has used a file's name before.
     static COPY: LazyLock<Regex> = LazyLock::new(|| pattern(r"-\d+\.rs$"));
@@ -190,7 +192,8 @@ fn label(person: &str, late: &str, sender: &str, file: &str) -> Label {
     }
 }
 
-/// A name has several readings if the group's name ends with a number, or the file's begins with one.
+/// All ways to parse a file name. There are several if the group's name ends with a number, or the
+/// student's own file name begins with one.
 fn readings(name: &str) -> Vec<Label> {
     static REST: LazyLock<Regex> =
         LazyLock::new(|| pattern(&format!(r"^(_LATE|_late|)_(\d{{2,}})_{FILE}$")));
@@ -207,7 +210,7 @@ fn readings(name: &str) -> Vec<Label> {
 }
 
 fn likeliest(mut readings: Vec<Label>, class: &Class) -> Option<Label> {
-    /// The number of a group is shorter.
+    /// The fewest digits of a likely student ID. The number in a group's name is shorter.
     const ID_DIGITS_MIN: usize = 4;
     let last = readings.len().checked_sub(1)?;
     let merit = |at: &usize| {
@@ -221,7 +224,7 @@ fn likeliest(mut readings: Vec<Label>, class: &Class) -> Option<Label> {
     Some(readings.swap_remove(best))
 }
 
-/// `Lab 2A (3301)`.
+/// Parses a heading like `Lab 2A (3301)`.
 fn grade_column(table: &Table, at: usize, maxima: Option<&Row>) -> Option<GradeColumn> {
     static HEADING: LazyLock<Regex> = LazyLock::new(|| pattern(r"^(.*) \((\d+)\)$"));
     let (heading, [title, id]) = HEADING.captures(table.heading(at))?.extract();

@@ -16,7 +16,7 @@ impl LearningPlatform for Gradescope {
         "Gradescope"
     }
 
-    /// `submission_300000001`. A new upload gets a larger number.
+    /// Parses a folder name like `submission_300000001`. A later upload has a larger number.
     fn read_name(&self, name: &str, is_folder: bool, _: &Class) -> Option<Label> {
         let number = name.strip_prefix("submission_")?;
         let order = number.parse().ok()?;
@@ -126,7 +126,7 @@ impl LearningPlatform for Gradescope {
     }
 }
 
-/// For `26:00:00`.
+/// Parses a duration like `26:00:00`.
 fn lateness_in(time: &str) -> Option<Lateness> {
     let numbers: Vec<f64> = time.split(':').map(decimal).collect::<Option<_>>()?;
     let [hours, minutes, seconds] = numbers[..] else { return None };

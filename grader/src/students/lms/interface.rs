@@ -1,4 +1,8 @@
-//! Everything that the grader must know about a learning platform. Nothing here has a default.
+//! The trait that each learning platform implements, and its types. No method has a default, so a
+//! new platform must define every behaviour.
+//!
+//! A *download* has the uploads of a class, and an *export* is the platform's table of students and
+//! grades.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -13,19 +17,19 @@ use crate::students::roster::{Member, Row, Table};
 pub(crate) trait LearningPlatform {
     fn name(&self) -> &'static str;
 
-    /// The facts in the name of a file or folder, if the name has the form of its downloads.
+    /// Parses the name of a file or folder. `None` if this platform's downloads have no such names.
     fn read_name(&self, name: &str, is_folder: bool, class: &Class) -> Option<Label>;
 
     /// The name of an upload's results, if no roster has a better one.
     fn results_name(&self, upload: &Upload) -> String;
 
-    /// Whether a student is the same sender in every assignment, and no other student is.
+    /// Whether a sender ID stands for the same student in every assignment.
     fn has_lasting_senders(&self) -> bool;
 
     /// Advice for the instructor if this upload does not say who sent it.
     fn advice_for_nameless(&self, upload: &Upload) -> Option<&'static str>;
 
-    /// The meaning of the columns, if the table has the structure of its exports.
+    /// The meaning of the columns. `None` if the table is not an export of this platform.
     fn layout(&self, table: &Table) -> Option<Layout>;
 
     /// Reads the row of the student `name`. An error says what is wrong with a cell.
@@ -35,18 +39,20 @@ pub(crate) trait LearningPlatform {
 
     fn arithmetic(&self) -> Arithmetic;
 
-    /// Where the instructor uploads an archive with all reports, if it takes one.
+    /// The platform's name for the action that uploads an archive of all reports. `None` if it has
+    /// none.
     fn feedback_action(&self) -> Option<&'static str>;
 
-    /// The file in that archive which reaches this student. `None` if no name is sure to.
+    /// The file in that archive that the platform delivers to this student. `None` if no file name
+    /// is sure to reach the right student.
     fn feedback_file(&self, recipient: &Recipient<'_>) -> Option<FeedbackFile>;
 
-    /// The keys by which a row of its export and an upload of its download find each other.
+    /// The keys that match a row of the export to an upload with the same `keys_of_upload`.
     fn keys_of_member(&self, member: &Member) -> Vec<Key>;
     fn keys_of_upload(&self, upload: &Upload, class: &Class) -> Vec<Key>;
 }
 
-/// The facts in the name of a file or folder.
+/// The facts that a learning platform encodes in the name of a downloaded file or folder.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Label {
     pub(crate) lms: Lms,
@@ -73,7 +79,7 @@ impl Label {
     }
 }
 
-/// The facts of a roster that help to read a name which has several meanings. All names are reduced
+/// The facts from a roster that help to parse an ambiguous file name. All names in it are reduced
 /// to their letters.
 #[derive(Debug, Default)]
 pub(crate) struct Class {
@@ -85,14 +91,14 @@ pub(crate) struct Class {
     pub(crate) titles: BTreeSet<String>,
 }
 
-/// The places of the columns of a roster.
+/// The indices of a roster's columns, by their meaning.
 #[derive(Clone, Debug)]
 pub(crate) struct Layout {
     /// The name of the student's upload.
     pub(crate) file: Option<usize>,
-    /// The ID that the names of files have.
+    /// The sender ID, which also appears in the names of downloaded files.
     pub(crate) sender: Option<usize>,
-    /// The one that lasts longest is first.
+    /// The columns with student IDs, the most stable ID first.
     pub(crate) ids: Vec<usize>,
     /// Whether two students can have the same value in the first of `ids`.
     pub(crate) may_share_first_id: bool,
@@ -123,7 +129,8 @@ pub(crate) struct GradeColumn {
     pub(crate) heading: String,
     /// The heading as the instructor has typed it.
     pub(crate) title: String,
-    /// It stays the same if the instructor changes the maximum, and if possible the title.
+    /// Identifies the column across exports. It survives a change of the maximum and, if the
+    /// platform allows, of the title.
     pub(crate) key: String,
     pub(crate) points_max: Option<f64>,
     /// The checks that the instructor must make before an import.
@@ -160,7 +167,7 @@ pub(crate) enum Style {
     Csv,
     /// With quotes around each cell.
     QuotedCsv,
-    /// The same with tabs, in UTF-16.
+    /// Quoted cells separated by tabs, in UTF-16.
     Xls,
 }
 
@@ -223,12 +230,12 @@ impl Lateness {
     }
 }
 
-/// How an export tells a student's latest upload from earlier ones.
+/// The value in an export that identifies a student's latest upload.
 #[derive(Clone, Debug)]
 pub(crate) enum LatestUpload {
-    /// The name of the upload has the same number.
+    /// The upload's number, which is also in its file name.
     Order(u64),
-    /// The download does not have this time.
+    /// The time of the upload, which is not in the download.
     Time(String),
 }
 
@@ -237,13 +244,14 @@ pub(crate) enum LatestUpload {
 pub(crate) enum Entered {
     Nothing,
     Excused,
-    /// The learning platform shows no grade and takes none, for now.
+    /// The learning platform currently shows no grade for the student, and accepts none.
     NotAssigned,
     Grade(String),
 }
 
 impl Entered {
-    /// For a learning platform with these words, in lower case.
+    /// Parses a cell. `nothing` and `excused` have the platform's texts for these cases, in lower
+    /// case.
     pub(super) fn read(cell: &str, nothing: &[&str], excused: &[&str]) -> Self {
         match cell.to_lowercase().as_str() {
             word if word.is_empty() || nothing.contains(&word) => Entered::Nothing,

@@ -34,7 +34,8 @@ pub(crate) enum Lms {
 }
 
 impl Lms {
-    /// If a name or a table fits several, the first one counts. Canvas has the plainest names.
+    /// The platforms in the order in which names and tables are tried. Canvas is last, because its
+    /// names are the least distinctive.
     pub(crate) const ALL: [Lms; 5] =
         [Lms::Moodle, Lms::Brightspace, Lms::Blackboard, Lms::Gradescope, Lms::Canvas];
 

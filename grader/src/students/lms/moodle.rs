@@ -23,8 +23,9 @@ impl LearningPlatform for Moodle {
         "Moodle"
     }
 
-    /// `Ada Quill_7001_assignsubmission_file`, or that name in front of the file's own. For a group,
-    /// newer versions write its name and its ID; the default group has no ID.
+    /// Parses a name like `Ada Quill_7001_assignsubmission_file`, which the student's own file name
+    /// may follow. For a group, newer versions write its name and its ID; the default group has no
+    /// ID.
     fn read_name(&self, name: &str, _: bool, _: &Class) -> Option<Label> {
         static NAME: LazyLock<Regex> =
             LazyLock::new(|| pattern(r"^(.*?)(_\d+|)_assignsubmission_([a-z]+)_?(.*)$"));
@@ -88,7 +89,7 @@ impl LearningPlatform for Moodle {
             is_of_course: false,
             import: Some(ImportForm {
                 before,
-                // The importer refuses a file without it.
+                // Moodle's importer refuses a file without the column "Last modified (grade)".
                 after: sheet.graded.into_iter().collect(),
                 maxima_row: None,
                 line_end: None,
@@ -128,7 +129,7 @@ impl LearningPlatform for Moodle {
         Entered::read(cell, &["-"], &[])
     }
 
-    /// See `display_grade` in its `gradingtable.php`, and `feedback/offline/locallib.php`.
+    /// See `display_grade` in Moodle's `gradingtable.php`, and `feedback/offline/locallib.php`.
     fn arithmetic(&self) -> Arithmetic {
         Arithmetic {
             zeroes_missing_work: false,
@@ -143,8 +144,8 @@ impl LearningPlatform for Moodle {
         Some("Upload multiple feedback files in a zip")
     }
 
-    /// Its `is_valid_filename_for_import` reads only the number after the first underscore. For
-    /// group submissions, versions disagree on whether that is a participant or a group.
+    /// Moodle's `is_valid_filename_for_import` reads only the number after the first underscore.
+    /// For group submissions, versions disagree on whether that is a participant or a group.
     fn feedback_file(&self, recipient: &Recipient<'_>) -> Option<FeedbackFile> {
         let student = recipient.student?;
         let sender = recipient.sender?;
@@ -163,7 +164,8 @@ impl LearningPlatform for Moodle {
     fn keys_of_member(&self, member: &Member) -> Vec<Key> {
         let numbered = |name: &str| format!("{} {}", member.sender, letters(name));
         let mut keys = vec![Key::new(Proof::Sender, &member.sender)];
-        // With blind marking, everybody has the word in front of the number as a name.
+        // With blind marking, each student's name is the word in front of the number:
+        // `Participant`.
         let word = member.ids.last().map_or("", |id| id.trim_end_matches(&member.sender));
         let name = if member.name.is_empty() { word } else { &member.name };
         keys.push(Key::new(Proof::Sender, numbered(name)));
@@ -176,8 +178,8 @@ impl LearningPlatform for Moodle {
     }
 
     fn keys_of_upload(&self, Upload { sender, person, .. }: &Upload, class: &Class) -> Vec<Key> {
-        // The number may be a group's. With the worksheet of another assignment, it is another
-        // student's.
+        // The number alone can mislead: it may be a group's ID, or, if the worksheet belongs to
+        // another assignment, another student's. Then the name must match too.
         let needs_name = class.has_groups || class.names.contains(&letters(person));
         let sender =
             if needs_name { format!("{sender} {}", letters(person)) } else { sender.clone() };
@@ -185,13 +187,14 @@ impl LearningPlatform for Moodle {
     }
 }
 
-/// Moodle replaces `_`, and drops the characters that a file system may refuse.
+/// A group's name as Moodle writes it in a file name: with blanks for `_`, and without the
+/// characters that a file system may refuse.
 fn as_in_file_name(group: &str) -> String {
     let name = group.replace('_', " ").replace(|symbol| "&<>\"`|':\\/".contains(symbol), "");
     composed(name.trim())
 }
 
-/// The places of a worksheet's columns.
+/// The indices of the columns of a grading worksheet, which is Moodle's export.
 struct Worksheet {
     identifier: usize,
     name: Option<usize>,
@@ -201,7 +204,7 @@ struct Worksheet {
     groups: Vec<usize>,
     /// The grade and its maximum. An assignment with a scale takes no points.
     grade: Option<(usize, usize)>,
-    /// The times of the last changes.
+    /// When the submission and the grade were last changed.
     submitted: Option<usize>,
     graded: Option<usize>,
 }
@@ -225,8 +228,9 @@ impl Worksheet {
         })
     }
 
-    /// The order is the same in every language: a word with a number, the name, further IDs, the
-    /// status, the group, the grade, its maximum, and the times of the upload and of the grade.
+    /// Recognises a worksheet in any language by the order of its columns: a word with a number,
+    /// the name, further IDs, the status, the group, the grade, its maximum, and the times of the
+    /// upload and of the grade.
     fn by_structure(table: &Table) -> Option<Self> {
         static TIME: LazyLock<Regex> = LazyLock::new(|| pattern(r"^-$|\d{4}.*\d[:.h]\d\d"));
         let different = |at| table.cells(at).collect::<BTreeSet<&str>>();
@@ -287,7 +291,7 @@ fn number_in(identifier: &str) -> Option<&str> {
     identifier.split(|symbol: char| !symbol.is_ascii_digit()).find(|digits| !digits.is_empty())
 }
 
-/// The beginnings of the words for each unit, and how many of them a day has.
+/// For each unit of time: how its name begins in several languages, and how many fit in a day.
 const UNITS: [(&[&str], f64); 5] = [
     (&["year", "jahr", "jaar", "an", "añ"], 1.0 / 365.0),
     (&["day", "tag", "dag", "jour", "día", "dia", "giorn"], 1.0),
@@ -296,8 +300,8 @@ const UNITS: [(&[&str], f64); 5] = [
     (&["sec", "sek", "seg"], 86_400.0),
 ];
 
-/// For `Submitted for grading - 1 day 2 hours late - Graded`. The only other number in a status is
-/// the date of an extension.
+/// Parses a status like `Submitted for grading - 1 day 2 hours late - Graded`. The only other
+/// number in a status is the date of an extension.
 fn lateness_in(status: &str) -> Lateness {
     static YEAR: LazyLock<Regex> = LazyLock::new(|| pattern(r"\d{4}"));
     let is_duration = |piece: &&str| {
@@ -320,8 +324,8 @@ fn lateness_in(status: &str) -> Lateness {
         .map_or(Lateness::Unreadable, |days| Lateness::of_seconds(lower_bound(days * 86_400.0)))
 }
 
-/// Moodle's `format_time` writes two units and drops the rest. So `1 day` lasts until 24:59:59, and
-/// the second day has begun.
+/// Adds a second to a duration of a day or more. Moodle's `format_time` writes only two units, so
+/// `1 day` means up to 24:59:59, and the second day of lateness has begun.
 fn lower_bound(seconds: f64) -> f64 {
     if seconds < 86_400.0 { seconds } else { seconds + 1.0 }
 }

@@ -95,7 +95,7 @@ impl LearningPlatform for Own {
         None
     }
 
-    /// Only the column with the files counts, which an export can have too.
+    /// No keys: only the `file` column matches a row, and `matching` handles that for every roster.
     fn keys_of_member(&self, _: &Member) -> Vec<Key> {
         Vec::new()
     }

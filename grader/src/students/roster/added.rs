@@ -27,7 +27,8 @@ impl Roster {
         cells.into_iter().filter(|[.., text]| !text.is_empty()).flatten().collect()
     }
 
-    /// The students whose cells in the instructor's columns differ, each with both cells in words.
+    /// The students whose cells in the added columns differ from `other`, each with a description
+    /// of both cells.
     pub(crate) fn added_cells_unlike(&self, other: &Roster) -> Vec<(String, [String; 2])> {
         let mut found = Vec::new();
         for (member, same) in

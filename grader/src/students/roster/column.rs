@@ -21,8 +21,8 @@ pub(crate) fn parts_in(column: &GradeColumn) -> Vec<String> {
 }
 
 impl Roster {
-    /// The column with this heading or title, or else the only one with these words in it. An error
-    /// says why there is none.
+    /// The column with this heading or title, or else the only one whose heading contains `wanted`
+    /// as whole words. An error says why there is none.
     pub(crate) fn column_named(&self, wanted: &str) -> Result<&GradeColumn, String> {
         let words = folded(wanted);
         let has_words = |column: &GradeColumn| {
@@ -43,7 +43,8 @@ impl Roster {
 
     /// The column that had this heading in an earlier export.
     pub(crate) fn column_as_before(&self, heading: &str) -> Result<&GradeColumn, String> {
-        // Only the learning platform knows which part of a heading lasts.
+        // Only the learning platform's code knows which part of a heading is the key. So put the
+        // old heading into a copy of the table, and let that code parse it.
         let mut table = self.table.clone();
         let at = self.layout.grades.first().map(|column| column.at);
         at.into_iter().for_each(|at| heading.clone_into(&mut table.head.cells[at]));

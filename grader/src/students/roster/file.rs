@@ -69,7 +69,8 @@ impl Roster {
         Ok(if exports.len() == 1 { exports.pop() } else { None })
     }
 
-    /// A text that is the same if a command names the same file again.
+    /// Identifies this export by its grades and its modification time, so that the grader notices
+    /// when a command names the same file again.
     pub(crate) fn fingerprint(&self) -> String {
         let modified = fs::metadata(&self.path).and_then(|about| about.modified()).ok();
         let time =
@@ -85,13 +86,13 @@ impl Roster {
         self.members.iter().any(|member| folded(&member.file) == file)
     }
 
-    /// The members that have no ID of their own, although their rows have one.
+    /// The labels of the members who have no unique ID, because others share each ID in their rows.
     pub(crate) fn with_shared_id(&self) -> Vec<&str> {
         let shares = |it: &&Member| it.id.is_none() && it.ids.iter().any(|id| !id.is_empty());
         self.members.iter().filter(shares).map(|member| member.label.as_str()).collect()
     }
 
-    /// The kind of table that the grader takes it for.
+    /// Describes what kind of table the grader has recognised, for a message.
     pub(crate) fn kind(&self) -> String {
         match (self.lms, self.layout.file) {
             (Lms::None, file) => format!(
@@ -102,7 +103,7 @@ impl Roster {
         }
     }
 
-    /// Refuses a table whose first row is a student's.
+    /// Refuses a table without headings, whose first row names one of the submitted `files`.
     pub(crate) fn check_headings<'a>(
         &self,
         mut files: impl Iterator<Item = &'a String>,

@@ -10,7 +10,8 @@ use crate::students::lms::{GradeColumn, ImportForm, Style};
 use crate::support::text::without_formula;
 
 impl Roster {
-    /// The ending and the content of the file. Each student has a cell for each of `columns`.
+    /// Returns the file name extension and the content of the import file. Each student has a cell
+    /// for each of `columns`.
     pub(crate) fn import_file(
         &self,
         form: &ImportForm,
@@ -47,7 +48,7 @@ impl Roster {
     }
 }
 
-/// All lines have the same number of cells.
+/// Encodes a table in `style`. All `lines` must have the same number of cells.
 pub(crate) fn encode(lines: &[Vec<String>], style: Style, has_byte_order_mark: bool) -> Vec<u8> {
     let mut builder = WriterBuilder::new();
     builder.terminator(Terminator::CRLF);

@@ -11,13 +11,13 @@ use crate::students::intake::{Upload, former_folder_name, stem};
 use crate::students::lms::{Class, Lms};
 use crate::support::text::{folded, letters};
 
-/// An upload, with what a roster can call it.
+/// An upload, with the names by which a roster can refer to it.
 pub(crate) struct Candidate {
     pub(crate) upload: Upload,
     pub(crate) files: Vec<String>,
     /// The name of its results.
     pub(crate) name: String,
-    /// Whether the command line names it alone.
+    /// Whether the command line names this upload as the only submission.
     pub(crate) is_named: bool,
 }
 
@@ -90,7 +90,8 @@ impl Roster {
             keys.extend(self.lms.platform().keys_of_upload(upload, class));
         }
         if upload.lms == Lms::None {
-            // The instructor has got a file by mail, and has named it after an ID.
+            // The instructor may have received the file by mail, and named it after the student's
+            // ID.
             let proof = if *is_named { Proof::IdOfNamedFile } else { Proof::OtherId };
             keys.push(Key::new(proof, plain_id(stem(&upload.file))));
         }
@@ -106,13 +107,14 @@ fn likeness(name: &str) -> Key {
     Key::new(Proof::Likeness, letters(name).nfd().filter(|it| !is_accent(it)).collect::<String>())
 }
 
-/// `Quill` in `Ada Quill` and in `Quill, Ada`. A student may use another first name.
+/// The surname: `Quill` in `Ada Quill` and in `Quill, Ada`. It suggests a match even if the student
+/// uses another first name.
 fn surname(name: &str) -> &str {
     let surname = name.split_once(',').map(|(front, _)| front).or(name.rsplit(' ').next());
     surname.filter(|it| !it.contains(char::is_numeric)).unwrap_or_default()
 }
 
-/// Members without an upload get that of their team, if it has only one.
+/// Gives each member without an upload the upload of the team, if the team has exactly one.
 fn share_in_teams(members: &[Member], matches: &mut [Match]) {
     let mut uploads = BTreeMap::<String, BTreeSet<usize>>::new();
     for (member, found) in members.iter().zip(&*matches) {

@@ -11,7 +11,7 @@ use crate::support::text::{decimal, folded, letters};
 
 /// People write these into the column `team` for a student who has none.
 const NO_TEAM: [&str; 5] = ["", "none", "na", "no", "solo"];
-/// People add such rows below a table.
+/// The first cells of the summary rows that people add below a table.
 const SUMMARIES: [&str; 4] = ["total", "sum", "average", "mean"];
 
 /// One cell, with the heading of its column.
@@ -25,7 +25,7 @@ pub(crate) struct Cell {
 #[derive(Clone, Debug)]
 pub(crate) struct Member {
     pub(super) row: usize,
-    /// No other member has it.
+    /// The first of `ids` that no other member has.
     pub(crate) id: Option<String>,
     /// The name of the student's results, if it does not come from a file.
     pub(crate) label: String,
@@ -92,7 +92,8 @@ fn member(table: &Table, lms: Lms, layout: &Layout, at: usize) -> Result<Member,
     })
 }
 
-/// Brightspace puts `#` in front of an ID, and a spreadsheet removes the zeros there, or adds `.0`.
+/// Normalises an ID. Brightspace puts `#` in front of it, and a spreadsheet may remove leading
+/// zeros or add `.0`.
 pub(crate) fn plain_id(text: &str) -> String {
     let id = folded(text.trim_start_matches(['#', '\'']).trim_end_matches(".0"));
     id.parse::<u128>().map_or(id, |number| number.to_string())
@@ -134,7 +135,7 @@ fn choose_ids(members: &mut [Member]) {
     }
 }
 
-/// Rows with the same file are a group, if their IDs tell them apart.
+/// Refuses a student who is listed twice. Rows with the same file but different IDs are a group.
 fn check_distinct(table: &Table, members: &[Member], layout: &Layout) -> Result<(), LineError> {
     let mut seen = BTreeMap::<(&str, Option<&String>), usize>::new();
     for member in members {

@@ -8,11 +8,11 @@ use csv::ReaderBuilder;
 
 use crate::support::text::{decode, is_binary, letters};
 
-/// In case of doubt, the last one wins.
+/// The possible separators. If several fit equally well, the last one wins.
 const SEPARATORS: [char; 4] = ['|', '\t', ';', ','];
-/// Titles and notes may come before the headings.
+/// How many rows are searched for the headings. Titles and notes may come before them.
 const HEAD_ROWS_MAX: usize = 20;
-/// Headings that a title would not have.
+/// Common headings, which tell the row of headings from a title above it.
 const USUAL_HEADINGS: [&str; 13] = [
     "file",
     "filename",
@@ -70,7 +70,7 @@ pub(crate) struct Row {
     pub(crate) cells: Vec<String>,
 }
 
-/// A line, and what is wrong with it.
+/// A line number, and what is wrong with that line.
 pub(crate) struct LineError(pub(crate) usize, pub(crate) String);
 
 impl Row {
@@ -79,7 +79,8 @@ impl Row {
         column.and_then(|column| self.cells.get(column)).map_or("", |cell| cell.trim())
     }
 
-    /// Brightspace puts `#` in front of an ID, and a spreadsheet may add `.0`.
+    /// The ID in this column, without the `#` that Brightspace puts in front or the `.0` that a
+    /// spreadsheet may add.
     pub(crate) fn id(&self, column: Option<usize>) -> &str {
         self.cell(column).trim_start_matches('#').trim_end_matches(".0")
     }
@@ -174,7 +175,8 @@ fn likeliest_separator(text: &str) -> char {
     SEPARATORS.into_iter().max_by_key(merit).unwrap_or(',')
 }
 
-/// The first row with the most usual headings. A title has a single cell.
+/// Finds the row of headings: the first one that has the most `USUAL_HEADINGS`. Rows with a single
+/// cell rank last, because they are titles.
 fn head_among(rows: &[Row]) -> Option<usize> {
     let first = &rows[..rows.len().min(HEAD_ROWS_MAX)];
     let merit = |row: &Row| (row.filled_count().min(2), row.usual_count());
@@ -189,7 +191,7 @@ fn rows(text: &str, separator: char) -> Vec<Row> {
     let mut rows = Vec::new();
     // With text in memory and rows of any length, the reader has no errors.
     for record in reader.from_reader(text.as_bytes()).into_records().flatten() {
-        // The position of a record is in front of the empty lines above it.
+        // The position of a record is that of the empty lines above it, so add those lines.
         let (line, byte) = record.position().map_or((1, 0), |it| (it.line(), it.byte()));
         let empty_count = text[byte as usize..].bytes().take_while(|it| *it == b'\n').count();
         let cells = record.iter().map(str::to_owned).collect();
@@ -215,7 +217,8 @@ fn with_plain_quotes(text: &str, separator: char) -> Result<String, LineError> {
     Ok(plain)
 }
 
-/// The next cell, with the separator or the line break after it. `None` if its quotes are not pairs.
+/// The next cell, with the separator or the line break after it. `None` if its quotes are
+/// unbalanced.
 fn next_cell(symbols: &mut Peekable<Chars<'_>>, separator: char) -> Option<String> {
     let mut cell = String::new();
     while let Some(blank) = symbols.next_if_eq(&' ') {
@@ -236,7 +239,7 @@ fn next_cell(symbols: &mut Peekable<Chars<'_>>, separator: char) -> Option<Strin
     while let Some(symbol) = symbols.next_if(|it| *it != separator && *it != '\n') {
         rest.push(symbol);
     }
-    // Then the quote that seems to end the cell begins one in a later row.
+    // If text follows a quoted cell that spans lines, its closing quote really opens a later cell.
     let ends_in_later_cell = cell.contains('\n') && !rest.trim().is_empty();
     if ends_in_later_cell || rest.matches('"').count() % 2 == 1 {
         return None;

@@ -15,7 +15,7 @@ fn utf_16(text: &str) -> Vec<u8> {
     format!("\u{feff}{text}").encode_utf16().flat_map(u16::to_le_bytes).collect()
 }
 
-/// Uploads, each as its sender and its person.
+/// Matches `uploads` to the rows of `roster`. Each upload is given as its sender and its person.
 fn matches(roster: &str, lms: Lms, uploads: &[(&str, &str)]) -> Vec<Match> {
     let candidate = |(sender, person): &(&str, &str)| {
         let sender = (*sender).to_owned();
