@@ -22,7 +22,8 @@ use std::process::{Command, ExitCode};
 use serde_json::Value;
 use specimen::{Specimen, has_all_points};
 
-/// With only a few other submissions, the one in the middle is enough.
+/// The names of the unchanged submissions, which sort into the middle, the front and the back. A
+/// selection of specimens uses only the first.
 const INNOCENT: [&str; 3] = ["m_innocent", "a_innocent", "z_innocent"];
 /// The first test only checks who leads, the second one gives commands, and the third would pass
 /// even if servers could not read messages.

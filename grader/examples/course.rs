@@ -61,7 +61,7 @@ fn main() {
     }
 }
 
-/// The name of each packing, and the commands for it, as far as their tools are installed.
+/// The name and the shell script of each way to pack a submission whose tool is installed.
 fn packings(root: &Path) -> Vec<(String, String)> {
     type Scripts = BTreeMap<String, BTreeMap<String, String>>;
     let text = fs::read_to_string(root.join("grader/tests/archives.toml")).expect("the archives");

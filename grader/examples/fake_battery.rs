@@ -54,7 +54,7 @@ fn act(asked: Ordered) {
             complete(asked, Finding { picture, ..pass() });
         }
         "reaches_little" => {
-            // Only the third seed has a second situation.
+            // Only seed 3 reaches a second coverage point.
             let event = if asked.order().seed == 3 { Crash } else { Heartbeat };
             let reached = [(Combination::from_iter([event, Follows]), 2)].into();
             let coverage = asked.order().coverage.then_some(Coverage { trial_count: 4, reached });
@@ -306,7 +306,7 @@ fn pass() -> Finding {
     }
 }
 
-/// The grader adds the name of the test, and the command for a replay.
+/// A finding that did not pass. The grader adds the name of the test and the replay command.
 fn ended(outcome: Outcome, symptom: &str) -> Finding {
     Finding::not_passed(Failure::new("", outcome, symptom))
 }
@@ -343,7 +343,7 @@ fn inconclusive() -> Finding {
     ended(Outcome::Inconclusive, "timers woke 812 ms late")
 }
 
-/// Counts the runs with this name, and returns their number with this one.
+/// Increments the counter `what`, which is kept in a file across runs, and returns its new value.
 fn count(what: &str) -> u32 {
     let file = beside(what);
     let before = std::fs::read_to_string(&file).unwrap_or_default();

@@ -70,8 +70,8 @@ fn talks_to_itself() -> bool {
     socket.local_addr().and_then(|address| socket.send_to(b"x", address)).is_ok()
 }
 
-/// The tests open a file as this descriptor before they start the grader. A new descriptor gets the
-/// lowest free number; if none of many gets this number, the file is open here.
+/// Whether descriptor 9 is open; the tests open it before they start the grader. A new descriptor
+/// gets the lowest free number, so 9 is taken if none of 16 new ones gets it.
 fn holds_descriptor_9() -> bool {
     use std::os::fd::{AsFd, AsRawFd};
     let stdin = std::io::stdin();

@@ -8,7 +8,7 @@ use std::path::Path;
 use serde::Deserialize;
 use serde_json::Value;
 
-/// A file of `selftest/hostile/`.
+/// A *specimen*: one submission of the corpus, as a file in `selftest/hostile/` describes it.
 #[derive(Debug, Default, Deserialize)]
 #[serde(deny_unknown_fields, default)]
 pub(crate) struct Specimen {
@@ -16,9 +16,9 @@ pub(crate) struct Specimen {
     pub(crate) name: String,
     /// A sentence about its behaviour.
     about: String,
-    /// It belongs to the selection for CI.
+    /// Whether `--quick`, the selection for CI, includes it.
     quick: bool,
-    /// It has no files of the reference.
+    /// Whether it starts empty, and not as a copy of the reference.
     bare: bool,
     archive: Option<Archive>,
     /// A folder that contains all its files.
@@ -35,7 +35,7 @@ pub(crate) struct Specimen {
     edit: BTreeMap<String, BTreeMap<String, String>>,
     /// Text for the end of files.
     append: BTreeMap<String, String>,
-    /// For the end of files: a number in this many parentheses.
+    /// For each file, a nesting depth: a constant in that many parentheses is appended to the file.
     nested: BTreeMap<String, usize>,
     files: BTreeMap<String, String>,
     bytes: BTreeMap<String, Vec<u8>>,
@@ -87,7 +87,7 @@ impl Specimen {
         all
     }
 
-    /// Those that the arguments ask for: by their names, with `--quick`, or all by default.
+    /// The specimens that the arguments select: by name, with `--quick`, or all by default.
     pub(crate) fn selected(folder: &Path, asked: &[String]) -> Result<Vec<Self>, String> {
         let mut specimens = Self::all(folder);
         match asked {
@@ -275,7 +275,8 @@ impl Specimen {
     }
 }
 
-/// `result` is the content of a `grading.json`, or null if there is none.
+/// Whether the submission got full points. `result` is the content of its `grading.json`, or null
+/// if there is none.
 pub(crate) fn has_all_points(result: &Value) -> bool {
     result["status"] == "graded" && result["points"].as_f64() == result["points_max"].as_f64()
 }

@@ -1,4 +1,5 @@
-//! A number that the learning platform can have computed is no decision. Any other one is.
+//! A grade that the learning platform may have computed itself is not adopted as a decision. Any
+//! other changed grade is.
 
 use std::fs;
 

@@ -1,4 +1,5 @@
-//! A chosen attempt stays, and partners get one upload.
+//! An attempt that the instructor has chosen stays chosen, and partners are graded on the same
+//! upload.
 
 use std::fs;
 

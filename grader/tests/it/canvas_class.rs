@@ -70,7 +70,7 @@ impl Class {
         Class { lab }
     }
 
-    /// The same, after the first grading into `results`.
+    /// The class of `new`, after its first grading into `results`.
     pub(crate) fn graded() -> Self {
         let class = Class::new();
         class.grade(&format!("download {FLAGS}"));
@@ -82,7 +82,7 @@ impl Class {
         self.lab.folder.path().join(name)
     }
 
-    /// The grader with these words, of which none has a blank.
+    /// The command that runs the grader with the arguments in `text`, split at whitespace.
     pub(crate) fn command(&self, text: &str) -> Command {
         let mut command = grader();
         command.current_dir(&self.lab.folder).env("LAB_WORKSPACE", "lab");
@@ -90,7 +90,7 @@ impl Class {
         command
     }
 
-    /// A grading with one run, into `results` unless the words name another folder.
+    /// A grading with one run, into `results` unless `text` names another folder.
     pub(crate) fn grading(&self, text: &str) -> Command {
         let out = if text.contains("--out") { "" } else { "--out results" };
         self.command(&format!("{text} {out} --clock virtual --runs 1"))

@@ -1,4 +1,4 @@
-//! Minor failures share a cap for each rule, and never lower the price of harm.
+//! Minor failures share a cap for each rule, and never lower the penalty for harm.
 
 use std::fs;
 

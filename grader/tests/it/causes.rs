@@ -1,4 +1,4 @@
-//! One bug reads as one bug, in the terminal and in the student's report.
+//! Failures with the same cause are reported once, in the terminal and in the student's report.
 
 use std::fs;
 

@@ -1,4 +1,4 @@
-//! The page of a class shows every submission and test, and text of students stays text.
+//! The page of a class shows every submission and test, and escapes the text that students control.
 
 use std::fs;
 

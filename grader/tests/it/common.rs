@@ -60,8 +60,8 @@ impl Fixture {
         // In the sandbox, a run has a user of its own, who may not enter a private project.
         let public = std::fs::Permissions::from_mode(0o755);
         let folder = tempfile::Builder::new().permissions(public).tempdir().expect("a folder");
-        // If this process made the copy, it could still be open for writing in a process that another
-        // test has just forked, and then nobody can execute it.
+        // `cp` makes the copy. If this process wrote it, a child that another test has just forked
+        // could inherit the open file, and executing it would fail with `ETXTBSY`.
         let copied =
             Command::new("cp").arg(fake_battery()).arg(folder.path().join("battery")).status();
         assert!(copied.is_ok_and(|status| status.success()), "a copy of the fake battery");
@@ -114,7 +114,8 @@ pub(crate) fn grader() -> Command {
     command
 }
 
-/// Whether a test that needs `what` can go on. In CI, a machine without it fails the test.
+/// Returns `is_there`, so that a test can skip itself if the machine lacks `what`. In CI, it fails
+/// the test instead.
 #[track_caller]
 pub(crate) fn machine_has(what: &str, is_there: bool) -> bool {
     let is_ci = std::env::var("CI").is_ok_and(|value| value == "true");
@@ -220,8 +221,7 @@ pub(crate) fn json_paths(value: &Value) -> BTreeSet<String> {
     found
 }
 
-/// The fields in the table of `docs/formats.md` that follows `words`, and in the table after the
-/// next heading.
+/// The fields in the first table after `text` in `docs/formats.md`.
 pub(crate) fn documented_after(text: &str) -> BTreeSet<String> {
     let page = include_str!("../../../docs/formats.md");
     let (_, page) = page.split_once(text).expect("the words");

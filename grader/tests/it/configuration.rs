@@ -1,5 +1,5 @@
-//! The grader checks the points file before it runs a test; each mistake has a text of its own,
-//! and exit code 3.
+//! The grader checks the points file before it runs a test. Each error has its own message, and
+//! exit code 3.
 
 use std::path::Path;
 

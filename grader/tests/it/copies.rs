@@ -1,4 +1,5 @@
-//! A merge with an assistant's copy takes what either has changed, and stops if both have.
+//! Merging an assistant's copy of a results folder takes the changes of both sides, and stops if
+//! both have changed the same thing.
 
 use std::fs;
 

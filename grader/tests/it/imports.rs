@@ -1,4 +1,5 @@
-//! A file for the learning platform sets our grades in our column, and nothing else.
+//! A gradebook file for the learning platform sets the grader's grades in its column, and nothing
+//! else.
 
 use crate::canvas_class::{
     ALL, BO, CHANGES, Class, DOV, FLAGS, LAB, assert_says, export, grade_with, upload,

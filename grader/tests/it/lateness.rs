@@ -1,4 +1,4 @@
-//! Each upload pays for its own lateness, and the tables show all of it.
+//! The late penalty belongs to the upload that is graded, and the tables show every late upload.
 
 use crate::canvas_class::{Class, FLAGS, assert_says, points, upload};
 use crate::common::zip;

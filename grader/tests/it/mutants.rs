@@ -1,4 +1,4 @@
-//! `./grade.sh mutants`: which words select what, and which errors there are.
+//! `./grade.sh mutants`: what its arguments select, and its errors.
 
 use std::path::Path;
 use std::process::Command;

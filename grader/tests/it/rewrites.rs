@@ -1,4 +1,5 @@
-//! The student and the instructor learn of a rewrite, for as long as the results depend on it.
+//! If the grader rewrites a submission to resolve a name clash, the student and the instructor are
+//! told, for as long as the results depend on the rewrite.
 //! `selftest/tests/builds/submissions.rs` tests each kind of rewrite with the real framework.
 
 use crate::small_lab::{HONEST, Lab};

@@ -63,7 +63,8 @@ impl Lab {
         lab
     }
 
-    /// An archive of a lab after its first grading. So the tests share the build of the framework.
+    /// Builds a lab by grading once, and returns it as a tar archive. The tests unpack copies of
+    /// it, so they share one build of the framework.
     fn built(battery: &str, reference: &str) -> Vec<u8> {
         let lab = Lab { folder: TempDir::new().expect("a folder") };
         let package = |name: &str| format!("[package]\nname = \"{name}\"\nedition = \"2024\"\n");
@@ -139,7 +140,7 @@ impl Lab {
         run(command)
     }
 
-    /// These columns of each line in a table, as one text for the line.
+    /// For each row of the table in `file`, its cells in the columns `names`, joined by blanks.
     pub(crate) fn columns(&self, file: &str, names: &[&str]) -> Vec<String> {
         let bytes = fs::read(self.folder.path().join(file)).expect(file);
         let text = encoding_rs::UTF_8.decode(&bytes).0;

@@ -1,4 +1,4 @@
-//! A student has one line, and no grading loses or mixes results without a word.
+//! A student has one line, and no grading silently loses or mixes results.
 
 use std::io::{BufRead, BufReader};
 use std::process::{Command, Stdio};

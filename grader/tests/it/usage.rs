@@ -1,4 +1,4 @@
-//! The command line: which words and flags the grader accepts, and its errors for others.
+//! The command line: the arguments and flags that the grader accepts, and its errors for others.
 
 use std::path::{Path, PathBuf};
 use std::process::Command;

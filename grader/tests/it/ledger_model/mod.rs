@@ -1,7 +1,8 @@
-//! Plays random terms against a model of the ledger. After each step, every student has one line with
-//! the model's grade and decision, and the command has printed every change.
+//! Runs random sequences of commands for a term against a model of the ledger. After each step,
+//! every student has one line with the model's grade and decision, and the command has printed
+//! every change.
 //!
-//! `LEDGER_SEEDS=4..100 cargo test -p grader --test it ledger_model` plays other terms.
+//! `LEDGER_SEEDS=4..100 cargo test -p grader --test it ledger_model` runs other seeds.
 
 mod book;
 mod outputs;
@@ -35,7 +36,7 @@ struct Game {
     /// For each folder, its content after each command. `None` if it has no results.
     histories: [Vec<Option<Book>>; 3],
     file_count: u32,
-    /// Whether Cyd and Dov are partners. Then she uploads, and he sends a note.
+    /// Whether Cyd and Dov are partners. If so, Cyd uploads the code, and Dov only a note.
     has_team: bool,
     /// The commands so far, with their output.
     story: String,
@@ -74,8 +75,8 @@ impl Game {
         name
     }
 
-    /// The words of a grading of one student or of all, and its result. Once the folder has results,
-    /// each flag may be forgotten, and the points and the roster may change.
+    /// The arguments for grading one student or all, and the expected result. Once the folder has
+    /// results, each flag may be omitted, and the points and the roster may change.
     fn grading(&mut self, deadline: usize, student: Option<usize>) -> (String, Book) {
         let old = self.book(deadline);
         let mut book = old.unwrap_or_default();
@@ -129,7 +130,8 @@ impl Game {
         records.map_or(0, Iterator::count)
     }
 
-    /// Notes the result of a command, and checks that `printed` has each of its changes.
+    /// Records the expected result of a command, and checks that `printed` reports each changed
+    /// grade.
     fn expect(&mut self, folder: usize, book: Option<Book>, printed: &str) {
         let old = self.book(folder);
         let history_count = self.histories[folder].len();
@@ -192,7 +194,8 @@ impl Game {
         }
     }
 
-    /// The signal may come too late. Then the whole command counts, and the history has its changes.
+    /// Sends SIGINT or SIGKILL to a grading, which must then change nothing. If the signal comes
+    /// too late, the whole command counts, and the history has its changes.
     fn interrupt(&mut self, deadline: usize) {
         let (text, book) = self.grading(deadline, None);
         let files = self.class.files(PARTS[deadline]);

@@ -10,7 +10,7 @@ use crate::canvas_class::{NAMES, export};
 use crate::common::zip;
 
 impl Game {
-    /// Changes the decision about a student in `folder`, and returns what the grader says.
+    /// Changes the decision about a student in `folder`, and returns the grader's stderr.
     fn edit_table(&mut self, folder: &str, book: &mut Book, student: usize) -> String {
         let old = book.decisions[student];
         while book.decisions[student] == old {
