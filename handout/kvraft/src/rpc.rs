@@ -8,7 +8,7 @@ labrpc::service! {
         /// Performs an operation, and replies once it has been applied (K9).
         fn operate(&self, request: Request) -> Reply;
     }
-    /// Asks one server. `client.operate(&request)` waits, and returns the reply or
+    /// A client of one server. `client.operate(&request)` waits, and returns the reply or
     /// [`labrpc::RpcError::NoReply`]. Any other error means that these types have a bug.
     pub client KvClient;
 }
@@ -48,7 +48,7 @@ pub enum Operation {
 /// The reply to a request.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub enum Reply {
-    /// It was applied.
+    /// The operation was applied.
     Applied {
         /// The value that a get has read. Empty for the other operations.
         value: String,

@@ -21,7 +21,7 @@ pub struct KvServer {
 struct Server {
     raft: Raft,
     state: Mutex<KvState>,
-    /// For the size of the saved Raft state (K8).
+    /// Gives the size of the saved Raft state (K8).
     persister: Arc<Persister>,
     /// Take a snapshot when the saved Raft state has this many bytes; `None` means never (K8).
     snapshot_above: Option<usize>,
@@ -51,7 +51,7 @@ impl labapi::KvServer for KvServer {
         });
         labapi::extensions::show_state(&server, |server| &server.state); // for the report of a failure
         // 3A: move `apply_rx` into the thread of the apply loop (K5): `for message in apply_rx`
-        // ends when Raft does.
+        // ends when Raft does. Skip empty commands: they are Raft's no-op entries.
         drop::<Receiver<ApplyMsg>>(apply_rx);
         Self { server }
     }

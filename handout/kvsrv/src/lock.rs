@@ -4,7 +4,7 @@ use labapi::VersionedStore;
 
 /// One client's handle to a lock. See [`labapi::NamedLock`] for what its methods promise.
 pub struct Lock {
-    /// It has `get` and `put`. The tests pass a clerk of their own.
+    /// A client of the server, with `get` and `put`. The tests pass a clerk of their own.
     clerk: Box<dyn VersionedStore>,
     name: String,
     // 1B: how does this handle recognise a value that it has written (D2)?

@@ -5,9 +5,9 @@ use crate::rpc::{AppendEntriesArgs, AppendEntriesReply};
 use crate::server::Server;
 
 impl Server {
-    // The leader's side: a thread that sends heartbeats (E9) and new log entries.
+    // Add the leader's side here: a thread that sends heartbeats (E9) and new log entries.
 
-    /// The follower's side.
+    /// Handles AppendEntries: the follower's side.
     pub(crate) fn handle_append_entries(&self, _args: AppendEntriesArgs) -> AppendEntriesReply {
         panic!("not implemented yet: the AppendEntries handler, parts 2A and 2B")
     }

@@ -9,7 +9,7 @@ impl Server {
     // message from a leader (S1, E2). It sleeps briefly between two checks (`labrt::thread::sleep`,
     // `labrt::time::Instant`). Draw each timeout with `labrt::rand` (E4).
 
-    /// The voter's side.
+    /// Handles RequestVote: the voter's side.
     pub(crate) fn handle_request_vote(&self, _args: RequestVoteArgs) -> RequestVoteReply {
         panic!("not implemented yet: the RequestVote handler, part 2A")
     }

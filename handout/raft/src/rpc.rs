@@ -20,7 +20,7 @@ labrpc::service! {
         /// A leader sends a snapshot in place of entries that it has dropped. Paper §7.
         fn install_snapshot(&self, args: InstallSnapshotArgs) -> InstallSnapshotReply;
     }
-    /// Sends to one peer. `client.request_vote(&args)` waits; pass its result to `received`.
+    /// A client of one peer. `client.request_vote(&args)` waits; pass its result to `received`.
     pub client RaftClient;
 }
 

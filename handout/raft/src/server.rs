@@ -21,7 +21,7 @@ pub(crate) struct Server {
 }
 
 impl Server {
-    /// A server in `state`. No thread runs yet.
+    /// Makes a server with this `state`. Starts no thread.
     pub(crate) fn new(peers: Vec<RaftClient>, state: RaftState) -> Self {
         Self { peers, state: Mutex::new(state) }
     }

@@ -5,7 +5,7 @@ use crate::rpc::{InstallSnapshotArgs, InstallSnapshotReply};
 use crate::server::Server;
 
 impl Server {
-    /// The follower's side.
+    /// Handles InstallSnapshot: the follower's side.
     pub(crate) fn handle_install_snapshot(
         &self,
         _args: InstallSnapshotArgs,

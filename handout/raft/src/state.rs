@@ -5,8 +5,8 @@ use labrt::sync::Arc;
 
 /// The state that the threads of a server share. Use it only under its lock.
 ///
-/// The report of a failure shows these fields, so each of their types needs `#[derive(Debug)]`. It can say
-/// more if they have the names of Figure 2, such as `current_term`.
+/// A failure report shows these fields, so each of their types needs `#[derive(Debug)]`. The report
+/// explains more if the fields have the names of Figure 2, such as `current_term`.
 #[derive(Debug)]
 pub(crate) struct RaftState {
     /// The number of this server, from 0.

@@ -2,8 +2,8 @@
 //! You write it, on top of your Raft.
 //!
 //! It keeps a list of numbered configurations ([`labapi::Config`]). A request takes the same path
-//! as in your `kvraft`, so you can copy much from there. IDs such as "G4" are rules of the student
-//! guide.
+//! as in your `kvraft`, so you can copy much from there. IDs such as "G4" name rules in
+//! `docs/lab4.md`.
 //!
 //! | file | contents |
 //! |---|---|

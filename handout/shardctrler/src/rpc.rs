@@ -9,7 +9,7 @@ labrpc::service! {
         /// Performs an operation, and replies once it has been applied (K9).
         fn operate(&self, request: Request) -> Reply;
     }
-    /// Asks one server. `client.operate(&request)` waits, and returns the reply or
+    /// A client of one server. `client.operate(&request)` waits, and returns the reply or
     /// [`labrpc::RpcError::NoReply`]. Any other error means that these types have a bug.
     pub client CtrlerClient;
 }
@@ -43,7 +43,7 @@ pub enum Operation {
 /// The reply to a request.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub enum Reply {
-    /// It was applied.
+    /// The operation was applied.
     Applied {
         /// The configuration that a query has read. `None` for the other operations.
         config: Option<Config>,

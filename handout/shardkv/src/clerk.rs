@@ -6,7 +6,7 @@ use labrt::sync::Arc;
 /// A client of the service. See [`labapi::ShardKvClerk`] for what its methods promise.
 pub struct Clerk {
     controller: Arc<dyn Controller>,
-    /// `ShardKvClient::new(directory.make_end(name))` asks the server with that name.
+    /// `ShardKvClient::new(directory.make_end(name))` is a client of the server with that name.
     directory: Arc<dyn Directory>,
     // 4B: the last known configuration (M11); an identifier for each request (M7).
 }

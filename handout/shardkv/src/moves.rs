@@ -5,7 +5,7 @@
 // it through its log (M1), and skips no move that concerns it (M2).
 //
 // The old owner may push a shard, or the new owner may pull it. `Directory::make_end` turns the
-// names in a configuration into ends. In both designs:
+// server names in a configuration into `ClientEnd`s. In both designs:
 // * a shard travels after its last write (M4), together with the request table (M6);
 // * a repeated or late copy changes nothing (M5);
 // * the new owner confirms a shard only after it has applied it (M12);

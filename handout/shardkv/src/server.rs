@@ -24,7 +24,7 @@ struct Server {
     directory: Arc<dyn Directory>,
     raft: Raft,
     state: Mutex<ShardKvState>,
-    /// For the size of the saved Raft state (M9).
+    /// Gives the size of the saved Raft state (M9).
     persister: Arc<Persister>,
     /// Take a snapshot when the saved Raft state has this many bytes; `None` means never (M9).
     snapshot_above: Option<usize>,
