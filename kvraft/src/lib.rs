@@ -2,8 +2,8 @@
 //!
 //! Each server has the whole map, and a [`Raft`](raft::Raft) that gives all servers the same
 //! operations in the same order. The service is linearizable: to its clients it looks like one map
-//! on one machine that does one operation at a time. IDs such as "K3" are rules of the student
-//! guide.
+//! on one machine that does one operation at a time. IDs such as "K3" are rules in
+//! `docs/lab3.md`.
 //!
 //! | part | file | contents |
 //! |---|---|---|

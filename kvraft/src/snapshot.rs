@@ -5,9 +5,9 @@ use labapi::Raft as _;
 use crate::server::Server;
 use crate::store::Store;
 
-/// While messages are queued, the server applies one more command for each of these bytes in the saved
-/// state before it takes the next snapshot. If it saved all entries that are not applied yet after
-/// every command, it would never catch up.
+/// Spaces out snapshots while messages are queued: between two, the server applies one command per
+/// this many bytes of saved state. Each snapshot also saves all entries that are not applied yet,
+/// so a server that took one after every command would never catch up.
 const BYTES_PER_COMMAND: u64 = 1000;
 
 impl Server {

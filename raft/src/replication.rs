@@ -181,7 +181,7 @@ impl RaftState {
 
     /// Notes that a peer has our log up to and including `index`. Paper §5.3. Rules C5, C6.
     pub(crate) fn acknowledge(&mut self, peer: usize, index: u64) {
-        // C6: replies may be old (S4), so never down.
+        // C6: replies may be old (S4), so never lower the match index.
         self.match_index[peer] = self.match_index[peer].max(index);
         self.next_index[peer] = self.next_index[peer].max(self.match_index[peer] + 1);
         if self.next_index[peer] == self.match_index[peer] + 1 {

@@ -60,7 +60,7 @@ impl Clerk {
             if let Some(value) = self.ask_owner(&request) {
                 return value;
             }
-            // M11: also after silence. A group that has left may be gone for good.
+            // M11: query even if no server replied. A group that has left may be gone for good.
             let latest = self.controller.query(None);
             if latest.number == self.config.number {
                 thread::sleep(timing::RETRY_PAUSE); // wait for an election, or for the shard

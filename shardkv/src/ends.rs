@@ -1,4 +1,4 @@
-//! The ends to the servers of other groups, by name (part 4B).
+//! The network ends (`ClientEnd`) to the servers of other groups, by name (part 4B).
 
 use std::collections::BTreeMap;
 

@@ -100,8 +100,8 @@ impl Store {
         }
     }
 
-    /// Deletes a shard that its new owner has stored (M12). If the command is late, the shard may be
-    /// back, or leaving in another move (M5).
+    /// Deletes a shard that its new owner has stored (M12). Ignores a late command, because the
+    /// shard may be back, or leaving in another move (M5).
     pub(crate) fn forget(&mut self, id: MoveId) {
         let shard = &mut self.shards[id.shard];
         if id.config_number == self.config.number && matches!(shard, Shard::Leaving(_)) {
@@ -109,8 +109,8 @@ impl Store {
         }
     }
 
-    /// Whether the group has finished its part of a move. It cannot have left that configuration
-    /// before (M2).
+    /// Whether the group has finished its part of a move. It has if it is in a later configuration,
+    /// because it adopts none while a move is pending (M2).
     pub(crate) fn has_finished(&self, id: MoveId) -> bool {
         id.config_number < self.config.number
             || id.config_number == self.config.number && !self.shards[id.shard].is_moving()

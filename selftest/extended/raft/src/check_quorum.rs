@@ -1,7 +1,7 @@
 //! CheckQuorum: a leader without a majority steps down (part 5A).
 //!
-//! It can commit nothing, but its heartbeats would make some followers reject candidates (Q2). The others may need
-//! their votes. Thesis §6.2. Rule Q4.
+//! Such a leader can commit nothing, but its heartbeats would make some followers reject candidates
+//! (Q2). The other servers may need their votes. Thesis §6.2. Rule Q4.
 
 use crate::state::RaftState;
 use crate::timing;

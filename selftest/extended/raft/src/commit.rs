@@ -14,7 +14,7 @@ impl RaftState {
     /// A7.
     pub(crate) fn advance_commit_index(&mut self) -> bool {
         assert_eq!(self.role(), Role::Leader, "C2: only a leader counts replicas");
-        // Its own slot holds its last index, and counts only while it is a voter (J7).
+        // The leader's own slot holds its last index, and counts only while it is a voter (J7).
         let is_held = |&index: &u64| self.has_quorum(|voter| index <= self.match_index[voter]);
         let majority_index = self.match_index.iter().copied().filter(is_held).max().unwrap_or(0);
 

@@ -81,7 +81,7 @@ impl Server {
     }
 
     /// Handles RequestVote: votes for the first candidate of the term whose log is up to date.
-    /// Neither of the two has to be a voter in our log, which may be old (J6).
+    /// Neither the candidate nor this server has to be a voter in our log, which may be old (J6).
     /// Figure 2; paper §5.2, §5.4.1. Rules E1, E3, E5, E6, E10, P1, Q2.
     pub(crate) fn handle_request_vote(&self, args: RequestVoteArgs) -> RequestVoteReply {
         let mut state = self.lock();

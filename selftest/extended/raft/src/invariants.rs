@@ -85,7 +85,7 @@ fn check_duties(state: &RaftState) {
     );
 }
 
-/// Paper §5.2.
+/// Paper §5.2: a candidate has voted for itself, and has not won yet.
 fn check_candidate(state: &RaftState) {
     assert_eq!(state.voted_for, Some(state.me), "E8: a candidate votes for itself");
     assert!(!state.has_won(), "E7: elected, and still a candidate");

@@ -14,7 +14,7 @@ use crate::state::{RaftState, Role};
 #[derive(Debug)]
 pub(crate) struct TargetConfig {
     pub(crate) servers: BTreeSet<usize>,
-    /// A learner has caught up when it holds this index. It may never reach the end of a growing log (J5).
+    /// A learner has caught up at this fixed index, since it may never reach a growing log's end (J5).
     pub(crate) catch_up_index: u64,
 }
 
@@ -33,7 +33,7 @@ impl Server {
         Ok(())
     }
 
-    /// Appends the next configuration change, if the last is committed. Any reply may allow that. Rules J1, J7.
+    /// Appends the next change if the last one is committed. Runs after each reply. Rules J1, J7.
     pub(crate) fn advance_change(&self, state: &mut RaftState) {
         if state.has_uncommitted_step() {
             return; // J1: the quorums before one change and after the next need not overlap

@@ -78,7 +78,7 @@ impl RaftState {
     }
 }
 
-/// The encoded state of the last save. So a save encodes only new entries. Encoding a long log
+/// Keeps the bytes of the last save, so that a save encodes only new entries. Encoding a long log
 /// again for each new entry would take most of a server's time.
 #[derive(Default)]
 pub(crate) struct EncodedState {
@@ -88,7 +88,7 @@ pub(crate) struct EncodedState {
     encoder: Encoder,
 }
 
-/// The bytes would only repeat the log in the report of a failure.
+/// Omits the bytes, which would only repeat the log in the report of a failure.
 impl fmt::Debug for EncodedState {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.debug_struct("EncodedState").finish_non_exhaustive()

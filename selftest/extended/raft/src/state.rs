@@ -109,7 +109,7 @@ pub(crate) struct RaftState {
     pub(crate) announced_commit: u64,
 }
 
-/// The persistent part of the state, in brief: if this is the same, so is the rest.
+/// A summary of the persistent state. It changes whenever the term, the vote or the log changes.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Persistent {
     current_term: u64,
@@ -215,7 +215,7 @@ impl RaftState {
         if self.current_term < term {
             self.current_term = term;
             self.voted_for = None; // E3: the vote belonged to the old term
-            self.leader_heard = None; // Q2: so did the leader
+            self.leader_heard = None; // Q2: that leader led the old term
             self.persist(); // P1
         }
     }

@@ -75,7 +75,7 @@ impl RaftState {
         TimeoutNowArgs { term: self.current_term }
     }
 
-    /// Whether this server must start an election now. That ends with the term, so it holds for one election (T1).
+    /// Whether this server must start an election now. A new term ends that, so it starts only one (T1).
     pub(crate) fn is_successor(&self) -> bool {
         self.chosen_in == Some(self.current_term)
     }
