@@ -12,7 +12,8 @@
 use lab_harness::Test;
 use lab_harness::cluster::{Lab, Net};
 
-/// Each has a name that begins with `my::`, a title, the rules that it is about, and its function.
+/// Your tests. Each has a name that begins with `my::`, a title, the rules that it is about, and
+/// its function.
 pub(crate) const TESTS: &[Test] =
     &[Test::new("my::leader_comes_back", "a former leader comes back", &["E3"], leader_comes_back)];
 

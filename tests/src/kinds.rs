@@ -16,15 +16,18 @@ pub(crate) fn interrupt_everywhere(config: &mut RunConfig) {
     }
 }
 
-/// A trial under extreme parameters may have several faults and idle times of a quarter of an hour.
+/// Raises the limit on virtual time. A trial under extreme parameters may have several faults and
+/// idle times of a quarter of an hour.
 pub(crate) fn allow_hours(config: &mut RunConfig) {
     config.limits.virtual_time = std::time::Duration::from_secs(6 * 3600);
 }
 
+/// A test from MIT's lab.
 pub(crate) const fn classic(test: Test) -> Test {
     test.with_approach(Approach::Classic)
 }
 
+/// A targeted test. `Test::new` makes this kind, so nothing changes.
 pub(crate) const fn aimed(test: Test) -> Test {
     test
 }
@@ -34,7 +37,7 @@ pub(crate) const fn aimed_at_messages(test: Test) -> Test {
     test.needing_figure2()
 }
 
-/// A grading has ten runs of each test, so it has ten times this many trials.
+/// A randomized test with `TRIALS` trials in each run. A grading has ten runs of each test.
 pub(crate) const fn random<const TRIALS: u32>(test: Test) -> Test {
     test.with_approach(Approach::Random { trials: TRIALS })
 }

@@ -1,8 +1,8 @@
 //! The battery: the tests of a submission.
 //!
-//! This library has the table of the tests and their scenarios; `lab_harness` runs them. It uses a submission
-//! only through `labapi`, and does not know its types. Only `tests/tests/battery.rs` names them. So
-//! for another submission, only `battery.rs` is compiled again.
+//! This library has the table of the tests and their scenarios; `lab_harness` runs them. It uses a
+//! submission only through `labapi`, and does not know its types. Only `tests/tests/battery.rs`
+//! names them, so only that file is compiled again for another submission.
 //!
 //! Start here:
 //! * [`TESTS`] is the table of all tests
@@ -18,10 +18,10 @@
 //! LAB_CLOCK=real cargo test 2A          under the real clock
 //! ```
 //!
-//! The tests of the X parts target critical cases that the classic tests only meet
-//! by chance. In the R parts, the seed draws the whole run. Part 2X and two tests of 2R read and write
-//! messages by the field names of Figure 2 and Figure 13, so a submission that renames these fields
-//! fails them. `docs/your-own-raft.md` explains this.
+//! The tests of the X parts target critical cases that the classic tests only meet by chance. In
+//! the R parts, the seed chooses the cluster, the workload and the faults. Part 2X and two tests of
+//! 2R read and write messages by the field names of Figure 2 and Figure 13, so a submission that
+//! renames these fields fails them. `docs/your-own-raft.md` explains this.
 //!
 //! # Not in this crate
 //! The tests of the optional lab 5: the feature `extensions` adds them to each battery binary.
@@ -29,8 +29,8 @@
 //! Points: they are in `grading.toml`. This crate reads no state of a submission, except through
 //! [`labapi::Raft`].
 
-// This library has no unit tests. `cargo test NAME` would compile it for them all the same, after each
-// change in a student's crate.
+// This library has no unit tests. Without this line, `cargo test NAME` would still compile it as a
+// test, after each change in a student's crate.
 #![cfg(not(test))]
 #![forbid(unsafe_code)]
 
@@ -66,7 +66,7 @@ pub fn main_with(submission: Submission, own: &[Test]) -> ExitCode {
     Lineup::new(submission).with(own).main()
 }
 
-/// Like [`main_with`], without the scenarios of a lab that `submission` does not have.
+/// Like [`main_with`], but leaves out the scenarios that need a crate which `submission` lacks.
 pub fn main_with_scenarios(submission: Submission, scenarios: &[Test]) -> ExitCode {
     Lineup::new(submission).with_scenarios(scenarios).main()
 }

@@ -1,4 +1,7 @@
-//! Chooses the tests of a battery binary: those of the table that are out, and further ones.
+//! Chooses the tests of a battery binary: the released tests of the table, and any further ones.
+//!
+//! A course may release the lab in stages. A test is *out* if the hand-out's points file names it,
+//! and *withheld* otherwise.
 
 use std::process::ExitCode;
 
@@ -20,7 +23,7 @@ const USAGE: u8 = 2;
 /// The tests of a battery binary. `tests/tests/battery.rs` makes one.
 pub struct Lineup {
     submission: Submission,
-    /// The text of the points file, if only the tests with points are out.
+    /// The text of the points file, if the binary runs only the tests that it names.
     points: Option<&'static str>,
     further: Vec<Test>,
 }
@@ -31,7 +34,8 @@ impl Lineup {
         Self { submission, points: None, further: Vec::new() }
     }
 
-    /// Keeps only those tests of the table that this text of a points file names. `None` keeps all.
+    /// Keeps only the tests of the table that `points`, the text of a points file, names. `None`
+    /// keeps all.
     pub fn limited_to(self, points: Option<&'static str>) -> Self {
         Self { points, ..self }
     }
@@ -42,8 +46,8 @@ impl Lineup {
         self
     }
 
-    /// Adds those of a student's `scenarios` whose crates the submission has. A staged hand-out binds
-    /// only the crates of the parts that are out.
+    /// Adds a student's `scenarios`, except those that need a crate which the submission lacks. A
+    /// staged hand-out binds only the crates of the released parts.
     pub fn with_scenarios(mut self, scenarios: &[Test]) -> Self {
         let submission = self.submission;
         let can_run = |it: &&Test| crates_of(it).iter().all(|&krate| submission.has(krate));
@@ -69,11 +73,12 @@ impl Lineup {
     }
 }
 
-/// The tests that a hand-out with this points file has, and the others.
+/// Splits the tests into those that a hand-out with this points file has, and those that it
+/// withholds.
 fn out_and_withheld(file: &Table) -> (Vec<Test>, Vec<Test>) {
     let has_points = |test: &&Test| points::line(file, test.name).is_some();
     let (mut out, withheld): (Vec<Test>, _) = TESTS.iter().partition(has_points);
-    // If the file has none of them, only the feature on the command line has asked for them.
+    // If the file names no optional test, the feature on the command line asked for them: run all.
     let are_chosen = OPTIONAL_TESTS.iter().any(|test| has_points(&test));
     out.extend(OPTIONAL_TESTS.iter().filter(|test| !are_chosen || has_points(test)));
     (out, withheld)
@@ -90,8 +95,8 @@ fn crates_of(scenario: &Test) -> &'static [StudentCrate] {
     }
 }
 
-/// Names the arguments that ask for tests which are not out, or for a part that does not exist. The line
-/// "ok. 0 passed" would mislead.
+/// Prints a note for each argument that asks for a withheld test, or for a part that does not
+/// exist. The line "ok. 0 passed" alone would mislead.
 fn note_withheld(tests: &[Test], withheld: &[Test]) {
     for word in std::env::args_os().skip(1).filter_map(|word| word.into_string().ok()) {
         let is_word = |name: &str| name.eq_ignore_ascii_case(&word);

@@ -11,19 +11,20 @@ pub(crate) fn parse(text: &str) -> Result<Table, toml::de::Error> {
     text.parse()
 }
 
-/// The line of the test with this name.
+/// The entry of the points `file` for the test with this name.
 pub(crate) fn line<'a>(file: &'a Table, name: &str) -> Option<&'a Value> {
     let (part, scenario) = name.split_once("::")?;
     file.get("part")?.get(part)?.get("tests")?.get(scenario)
 }
 
-/// The points of an optional part. A hand-out has this file only if anybody may name the part.
+/// The path of an optional part's points file. A hand-out has this file only if students may choose
+/// to run the part.
 pub(crate) fn optional_file(part: &str) -> PathBuf {
     own_workspace().join(format!("tests/extensions/points/{part}.toml"))
 }
 
-/// `None` if no file has points for the test. The files are read at run time,
-/// so that other points need no other library.
+/// The points of the test with this name, or `None` if no file has any. The files are read at run
+/// time, so that a change of the points needs no rebuild.
 pub(crate) fn of_test(name: &str) -> Option<f64> {
     let main = own_workspace().join("tests/grading.toml");
     in_file(&main, name).or_else(|| in_file(&optional_file(name.split_once("::")?.0), name))

@@ -8,7 +8,8 @@ use labrt::thread;
 pub(crate) struct Repeating(Flag);
 
 impl Repeating {
-    /// `step` runs at most `count_max` times, and must include its own pause.
+    /// Starts a thread that runs `step` at most `count_max` times. `step` must include its own
+    /// pause.
     pub(crate) fn start(count_max: usize, mut step: impl FnMut() + Send + 'static) -> Self {
         let stop = Flag::default();
         let stopped = stop.clone();

@@ -1,7 +1,8 @@
-//! Replaces a leader behind its back, while it gets reads.
+//! Replaces a leader without its knowledge, while it gets reads.
 //!
-//! A leader soon notices that it is alone (Q4). Each of these ways makes that take longer, or lets the
-//! others elect sooner. Only the answers count, so a leader that steps down early has done nothing wrong.
+//! A leader soon notices that it is alone (Q4). Each `Way` makes that take longer, or lets the
+//! others elect sooner. The test judges only the answers to the reads, so a leader may step down
+//! early.
 
 use std::time::Duration;
 
@@ -26,19 +27,22 @@ const READ_PAUSE: Duration = Duration::from_millis(30);
 /// The way in which the leader is replaced.
 #[derive(Clone, Copy, Debug)]
 pub(crate) enum Way {
-    /// It is cut off while many replies are on their way.
+    /// The leader is cut off while many replies are on their way to it.
     LateReplies,
-    /// The same, and the largest possible minority stays with it. Old requests of that minority arrive again.
+    /// Like `LateReplies`, but the largest possible minority stays with the leader. Old requests of
+    /// that minority arrive again.
     LoyalMinority,
-    /// It leads for the second time, and gets replies from the first.
+    /// The leader leads for the second time, and gets replies from its first leadership.
     Comeback,
-    /// It is cut off during a transfer. Its requests to the target arrive after this time.
+    /// The leader is cut off during a transfer. Its requests to the target arrive after this time.
     Transfer(Duration),
-    /// A follower has lost it before. The others restart, and so forget that they have heard it.
+    /// One follower has already lost contact with the leader. The other followers restart, and so
+    /// forget that they have heard from it.
     Restarts,
 }
 
-/// All servers must be up and connected, and there must be three or more. `limit` is the time for an agreement.
+/// Replaces the leader in this `way` while it gets reads, and then heals the cluster. Needs three
+/// or more servers, all up and connected. `limit` is the time limit for an agreement.
 pub(crate) fn depose_reader(cluster: &Cluster, way: Way, limit: Duration, random: &mut Random) {
     let leader = Tenure::settle(cluster, limit).leader;
     let mut others = cluster.all_but(leader);
@@ -86,7 +90,7 @@ pub(crate) fn depose_reader(cluster: &Cluster, way: Way, limit: Duration, random
     let commands = Repeating::commands(cluster, others);
     cluster.wait_until(Duration::from_secs(3), 10, || before < cluster.applied().last_command());
     drop(commands);
-    // Now some waiting reads need the new commands.
+    // Reads that begin now must cover the new commands, so an old index would be stale.
     thread::sleep(2 * READ_PAUSE);
     if let Some(replies) = old_replies {
         replies.release();
@@ -95,7 +99,8 @@ pub(crate) fn depose_reader(cluster: &Cluster, way: Way, limit: Duration, random
         cluster.network().repeat_copies(Delay::NONE);
     }
     check_majority_commits(cluster, limit);
-    // Either the leader hears of the new term while reads wait, or they must end without that.
+    // With late replies, the reads must end while the leader is still cut off. Otherwise the leader
+    // hears of the new term while reads wait.
     if matches!(way, Way::LateReplies | Way::LoyalMinority) {
         cluster.wait_until(REPLY_DELAY_MAX, 50, || cluster.leader_now(&[leader]).is_none());
         readers.finish(cluster);
@@ -107,7 +112,8 @@ pub(crate) fn depose_reader(cluster: &Cluster, way: Way, limit: Duration, random
     }
 }
 
-/// The delay grows slowly, so `leader` never misses its majority for long.
+/// Delays the replies of `peers` to `leader` by up to `REPLY_DELAY_MAX`. The delay grows slowly, so
+/// the leader is never long without a majority.
 fn delay_replies(cluster: &Cluster, leader: usize, peers: &[usize]) {
     const STEPS: u32 = 30;
     let who = servers(peers);
@@ -126,8 +132,8 @@ fn delay_replies(cluster: &Cluster, leader: usize, peers: &[usize]) {
     }
 }
 
-/// `leader` gets many reads, hands over to `target`, and gets the leadership back. Returns its last replies
-/// from before.
+/// `leader` gets many reads, hands over to `target`, and gets the leadership back. Returns the held
+/// replies to the last requests of its first leadership.
 fn lead_again(cluster: &Cluster, leader: usize, target: usize) -> Late {
     cluster.describe_phase(&format!("leader {leader} gets reads, and some replies to it are held; it hands over to server {target}, which hands back"));
     let readers = Readers::start(cluster, vec![leader], READ_PAUSE / 3, 70);

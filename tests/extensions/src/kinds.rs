@@ -4,12 +4,14 @@ use std::time::Duration;
 
 use lab_harness::{Approach, Test};
 
-/// The latent violations of lab 2 have their own targeted tests, so they are only warnings here.
+/// A targeted test. The latent violations of lab 2 have their own tests, so they are only warnings
+/// here.
 pub(crate) const fn aimed(test: Test) -> Test {
     test.failing_for(&[])
 }
 
-/// A targeted test that repeats its story many times. Each of its waits has a limit.
+/// A targeted test that repeats its scenario many times, and so gets an hour of virtual time. Each
+/// of its waits has its own limit.
 pub(crate) const fn sweeping(test: Test) -> Test {
     aimed(test).configured(|config| config.limits.virtual_time = Duration::from_secs(3600))
 }

@@ -1,4 +1,4 @@
-//! Lasting cuts of single links, and the terms of the servers that they leave without a majority.
+//! Cuts single links for a long time, and checks that a server without a majority keeps its term.
 
 use std::time::Duration;
 
@@ -51,7 +51,7 @@ impl Cuts {
         Self::make(cluster, |from, to| side.contains(&from) != side.contains(&to))
     }
 
-    /// The same in fewer words, for large clusters.
+    /// Like `only_around`, but with a shorter description in the report, for large clusters.
     pub(crate) fn split(cluster: &Cluster, side: &[usize]) -> Self {
         let mut side = side.to_vec();
         side.sort_unstable();
@@ -59,7 +59,7 @@ impl Cuts {
         Self::around(cluster, &side)
     }
 
-    /// Only the links of `server` work, so it is likely to win the next election.
+    /// Cuts all links except those of `server`, which is then likely to win the next election.
     pub(crate) fn all_but_links_of(cluster: &Cluster, server: usize) -> Self {
         cluster.describe_phase(&format!("only the links of server {server} work"));
         cluster.network().mend_all();
@@ -73,8 +73,8 @@ impl Cuts {
         Self(cuts)
     }
 
-    /// Checks Q1 for this `time`. A server that hears no majority may finish the pre-vote that it has begun,
-    /// and may adopt the term of another. It has no other way to a new term.
+    /// Checks Q1 for this `time`: a server that hears from no majority must not raise its term. It
+    /// may only finish a pre-vote that it has begun, or adopt the term of another server.
     pub(crate) fn check_terms_stay(&self, cluster: &Cluster, time: Duration) {
         let heard = |server: usize| -> Vec<usize> {
             let is_heard =

@@ -1,4 +1,4 @@
-//! Faults of chosen messages.
+//! Delays or loses chosen messages.
 
 use std::time::Duration;
 
@@ -22,7 +22,7 @@ impl Late {
         drop(self.0);
     }
 
-    /// Loses those that have not arrived yet.
+    /// Loses the messages that are still held.
     pub(crate) fn lose(self) {
         let _ = self.0.send(()); // After `HOLD_MAX`, nothing is held.
     }
@@ -51,7 +51,8 @@ pub(crate) fn hold_next(
     Late(keep)
 }
 
-/// Loses the requests for which `is_lost` is true. Unlike a cut, this leaves the replies on their link.
+/// Loses the requests for which `is_lost` is true. Unlike a cut, this lets replies on the same link
+/// pass.
 pub(crate) fn lose_requests(
     cluster: &Cluster,
     is_lost: impl Fn(&Envelope<'_>) -> bool + Send + Sync + 'static,
@@ -63,7 +64,8 @@ pub(crate) fn lose_requests(
     })
 }
 
-/// Pre-votes succeed, and their elections do not. So terms rise, and logs stay.
+/// Loses all vote requests, but no pre-votes. Elections then begin and fail, so terms rise while
+/// the logs stay the same.
 pub(crate) fn lose_vote_requests(cluster: &Cluster) -> Repeating {
     cluster.describe_phase("for a while, each RequestVote that is no pre-vote is lost");
     lose_requests(cluster, |it| it.kind() == Some(Kind::RequestVote))

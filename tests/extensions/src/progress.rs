@@ -6,7 +6,7 @@ use lab_harness::cluster::{Cluster, Command};
 use lab_harness::rules::{Breach, counted, seconds};
 use labrt_host::now;
 
-/// The time for an agreement in a scripted test.
+/// The time limit for an agreement in a targeted test.
 pub(crate) const AGREEMENT_LIMIT: Duration = Duration::from_secs(10);
 const COMMAND_GAP: Duration = Duration::from_millis(400);
 
@@ -40,7 +40,7 @@ pub(crate) fn check_majority_commits(cluster: &Cluster, limit: Duration) {
     );
 }
 
-/// The answers of all running servers to `state`, in words.
+/// Describes the term of each running server, and whether it leads, for a failure message.
 pub(crate) fn states(cluster: &Cluster) -> String {
     let describe = |server| {
         let state = cluster.state(server)?;

@@ -1,4 +1,5 @@
-//! Reads in the background, and the checks that reads end. The cluster checks each index itself.
+//! Reads in the background, and the checks that reads end. The harness itself checks each index
+//! that `confirm_read` returns.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -14,18 +15,21 @@ use parking_lot::Mutex;
 use crate::background::Repeating;
 use crate::tenure::Tenure;
 
-/// The ten seconds of the contract, and a moment for a call that waits exactly as long.
+/// The time limit for `confirm_read`: the contract's ten seconds, and a margin for a call that
+/// waits exactly that long.
 const READ_LIMIT: Duration = Duration::from_millis(10_500);
 
-/// Reads that keep coming. None waits for an earlier one, since that could hide a stale answer.
+/// A stream of reads in the background. No read waits for an earlier one, since that could hide a
+/// stale answer.
 pub(crate) struct Readers {
     rounds: Repeating,
-    /// The server and the beginning of each call that has not returned, by its number.
+    /// The server and the start time of each call that has not returned, by the call's number.
     open: Arc<Mutex<BTreeMap<usize, (usize, Duration)>>>,
 }
 
 impl Readers {
-    /// Each round reads at all these `servers`. The next one comes after `pause`, or with a new leader.
+    /// Starts up to `rounds_max` rounds, each with a read at all these `servers`. The next round
+    /// begins after `pause`, or as soon as there is a new leader.
     pub(crate) fn start(
         cluster: &Cluster,
         servers: Vec<usize>,
@@ -52,7 +56,7 @@ impl Readers {
         Self { rounds, open }
     }
 
-    /// Begins no further read. Those that wait must return in time.
+    /// Stops the reads. Fails the test unless the pending ones return in time.
     pub(crate) fn finish(self, cluster: &Cluster) {
         drop(self.rounds);
         let oldest = || self.open.lock().values().next().copied();
@@ -78,7 +82,8 @@ pub(crate) fn read_at_rivals(cluster: &Cluster, commit_time: Duration) -> Repeat
         let mut leaders = Vec::from_iter(cluster.all().filter_map(|it| Tenure::of(&cluster, it)));
         leaders.sort_by_key(|tenure| tenure.term);
         let Some(latest) = leaders.pop() else { return };
-        // A replaced leader may claim to lead for a long time.
+        // A replaced leader may claim to lead for a long time, so act only once for each new
+        // leader.
         if leaders.is_empty() || served.replace(latest) == Some(latest) {
             return;
         }
@@ -91,7 +96,8 @@ pub(crate) fn read_at_rivals(cluster: &Cluster, commit_time: Duration) -> Repeat
     })
 }
 
-/// Asks the leader until it confirms a read, and returns it with the index. Nothing may disturb the cluster.
+/// Asks the leader until it confirms a read, and returns the leader and the read index. Nothing may
+/// disturb the cluster.
 pub(crate) fn read_at_leader(cluster: &Cluster, limit: Duration) -> (usize, u64) {
     let end = now() + limit;
     loop {
@@ -115,8 +121,8 @@ pub(crate) fn read_at_leader(cluster: &Cluster, limit: Duration) -> (usize, u64)
     }
 }
 
-/// A service could finish a read without another command: at the leader, and at each follower that answers.
-/// All running servers must be connected.
+/// Checks that a service could finish a read without another command: the leader, and each follower
+/// that answers, must apply the index that it returns. All running servers must be connected.
 pub(crate) fn check_reads_finish(cluster: &Cluster, limit: Duration) {
     cluster.leader_within(limit, &cluster.everyone());
     let tenure = Tenure::latest(cluster);
@@ -138,10 +144,10 @@ pub(crate) fn check_reads_finish(cluster: &Cluster, limit: Duration) {
     }
 }
 
-/// The leader must confirm nine of ten reads that overlap, each with its only call. It must reach a majority
-/// with round trips of up to 50 ms.
+/// Checks that the leader confirms at least 90 of 100 overlapping reads, without retries. It must
+/// reach a majority with round trips of up to 50 ms.
 pub(crate) fn check_steady_reads(cluster: &Cluster, tenure: Tenure, limit: Duration) {
-    /// It is shorter than a round trip, so the leader never gets a rest.
+    /// The pause between reads. It is shorter than a round trip, so a read is always pending.
     const PAUSE_MS: u64 = 35;
     const DECLINED_MAX: usize = 10;
     let leader = tenure.leader;

@@ -17,7 +17,7 @@ pub(crate) struct Tenure {
 }
 
 impl Tenure {
-    /// `None` unless that server claims to lead.
+    /// The tenure of `leader`, or `None` if that server does not claim to lead.
     pub(crate) fn of(cluster: &Cluster, leader: usize) -> Option<Self> {
         let state = cluster.state(leader)?;
         state.is_leader.then_some(Self { leader, term: state.term })
@@ -45,11 +45,13 @@ impl Tenure {
         cluster.not_reached("a leader that keeps its term during one agreement")
     }
 
+    /// Whether the server still claims to lead this term.
     pub(crate) fn holds(self, cluster: &Cluster) -> bool {
         cluster.state(self.leader) == Some(State { term: self.term, is_leader: true })
     }
 
-    /// The leader must lead now, and for this much more `time`. It has reached a majority since it settled.
+    /// Checks that the leader keeps its term now, and for this much more `time`. Its links to a
+    /// majority must have worked since `settle`.
     pub(crate) fn check_lasts(self, cluster: &Cluster, time: Duration) {
         if cluster.wait_until(time, 50, || !self.holds(cluster)) {
             let Self { leader, term } = self;
@@ -62,12 +64,14 @@ impl Tenure {
         }
     }
 
-    /// A follower is cut off with one partner after another. Only the pre-votes of all those times together
-    /// would be a majority. There must be five or more servers, all up and connected.
+    /// Checks that the leader stays while a follower is cut off with one partner after another. The
+    /// follower reaches a majority only if it adds up the answers to different pre-votes. Needs
+    /// five or more servers, all up and connected.
     pub(crate) fn check_outlasts_minorities(self, cluster: &Cluster) {
         let absent = cluster.after(self.leader, 1);
         for steps in 1..cluster.quorum().size() {
-            // The time alone ends its pre-vote, and lets the partner find the leader again.
+            // The follower is then cut off alone, so its pre-vote ends and the partner finds the
+            // leader again.
             for side in [&[absent, cluster.after(absent, steps)][..], &[absent]] {
                 Cuts::only_around(cluster, side);
                 self.check_lasts(cluster, TWO_TIMEOUTS);

@@ -28,8 +28,8 @@ pub(crate) enum Load {
     TargetBehind,
 }
 
-/// Hands the leadership on until that has worked `count` times. The running servers must be connected, with
-/// round trips of up to 50 ms. `limit` is the time for an agreement.
+/// Transfers the leadership until `count` transfers have succeeded. The running servers must be
+/// connected, with round trips of up to 50 ms. `limit` is the time limit for an agreement.
 pub(crate) fn check_hand_overs(
     cluster: &Cluster,
     count: usize,
@@ -63,7 +63,8 @@ pub(crate) fn check_hand_overs(
     }
 }
 
-/// Makes a single call. An error says what happened in place of the transfer.
+/// Calls `transfer_leadership` once, and waits for `target` to lead. An error describes what
+/// happened instead.
 fn hand_over(
     cluster: &Cluster,
     tenure: Tenure,
@@ -102,8 +103,8 @@ fn hand_over(
     }
 }
 
-/// The first requests of a transfer arrive when the others have committed more. The target must not win then.
-/// All servers must be up and connected, and there must be three or more.
+/// Holds the first requests of a transfer until the others have committed more entries. The target
+/// must not win then. Needs three or more servers, all up and connected.
 pub(crate) fn outdate_transfer(cluster: &Cluster, limit: Duration) {
     const WINDOW_MS: u64 = 150;
     let leader = Tenure::settle(cluster, limit).leader;

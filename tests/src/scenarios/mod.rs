@@ -1,8 +1,13 @@
 //! The scenarios. Each part of the lab has one file or more. The X parts have a file for each
 //! topic.
 //!
-//! A scenario reads top-down: set up, act, check. `fail` ends the run. After a minor violation, `check` and
-//! `report` go on, and the run fails at its end.
+//! A scenario reads top-down: set up, act, check. `fail` ends the run. After a minor violation,
+//! `check` and `report` return, and the run fails at its end. `not_reached` ends a run that missed
+//! the test's precondition, and the runner then tries other seeds.
+//!
+//! `one(command, n)` submits a command and waits until `n` servers have applied it. `agree(n)` does
+//! so with a random command, and retries. `hold` keeps matching messages in the network: dropping
+//! the hold delivers them, and `discard` loses them.
 //!
 //! Server numbers begin with 0 and log indexes with 1. `after(leader, 1)`
 //! is the next server, and server 0 follows the last one.

@@ -22,8 +22,8 @@ pub(crate) fn racing_puts(lab: &Lab) {
     race(&lab.kvsrv(Net::Reliable), 10, 20);
 }
 
-/// Lets several clients read one key and write it, `rounds` times each. The check of the history
-/// judges their answers.
+/// Lets several clients read one key and write it, `rounds` times each. The linearizability check
+/// at the end of the run judges their results.
 pub(super) fn race(server: &SingleServer, clients: u32, rounds: u32) {
     let racer = |me| {
         let mut client = server.client();
@@ -45,7 +45,7 @@ pub(crate) fn many_clerks(lab: &Lab) {
     server.check_memory_after(20_000);
 }
 
-/// Goal: each put takes effect once although messages are lost, and the clerk tells the truth.
+/// Goal: each put takes effect once although messages are lost, and the clerk's result is true.
 pub(crate) fn lost_messages(lab: &Lab) {
     let mut client = lab.kvsrv(Net::Unreliable).client();
     for version in 0..80 {

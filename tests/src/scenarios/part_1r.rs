@@ -1,12 +1,12 @@
-//! Part 1R: randomized tests of the single server, and of the lock. The seed draws the clients, their
-//! work and the faults.
+//! Part 1R: randomized tests of the single server, and of the lock. The seed chooses the clients,
+//! their workload and the faults.
 
 use lab_harness::random::{Random, disturb_single_server, millis_up_to, pick};
 use rand::{RngExt, SeedableRng};
 
 use super::*;
 
-/// The longest pauses of a client, in milliseconds. Each client has one of them.
+/// Upper limits for the pauses of a client, in milliseconds. Each client picks one of them.
 const PAUSES_MS: [u64; 3] = [10, 50, 300];
 
 fn generator(lab: &Lab) -> Random {

@@ -51,7 +51,8 @@ pub(crate) fn stalled_handlers(lab: &Lab) {
     part_1a::race(&server, 4, 40);
 }
 
-/// Goal: a lost request leaves no doubt about `Done` and `NoKey`, and none about the next put.
+/// Goal: after a lost request, a put still returns `Done` or `NoKey`, not `Maybe`. The loss does
+/// not affect the result of the next put.
 pub(crate) fn lost_request(lab: &Lab) {
     let server = lab.kvsrv(Net::Reliable);
     let mut client = server.client();
@@ -99,7 +100,8 @@ pub(crate) fn lost_reply(lab: &Lab) {
     pending.end(NETWORK_WORKS).check_get("k", Some(("the rival's", 4)));
 }
 
-/// Goal: a clerk does not take another client's put for its own, even if both have the same value.
+/// Goal: a clerk does not mistake another client's put for its own, even if both have the same
+/// value.
 pub(crate) fn same_value(lab: &Lab) {
     let server = lab.kvsrv(Net::Reliable);
     let client = server.client();

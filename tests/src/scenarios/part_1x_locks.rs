@@ -4,7 +4,7 @@
 use super::*;
 
 const IS_FREE: &str = "no other client holds the lock";
-/// A client that must wait gets this long to show a bug.
+/// How long the test watches a client that must wait, so that a bug has time to show.
 const TIMEOUT_MS: u64 = 2000;
 
 /// Goal: a client whose put comes second does not hold the lock. The first round creates the key.
@@ -12,14 +12,14 @@ pub(crate) fn late_acquire(lab: &Lab) {
     lose_race(&lab.locks(Net::Reliable), HeldMessage::deliver);
 }
 
-/// Goal: a client does not hold the lock if its put was lost, and ends as `Maybe`.
+/// Goal: a client whose put is lost, and ends as `Maybe`, does not hold the lock.
 pub(crate) fn lost_acquire(lab: &Lab) {
     lab.suspect("D2");
     lose_race(&lab.locks(Net::Reliable), HeldMessage::lose);
 }
 
-/// Another client acquires the lock while the put of the first one travels. Then that put meets its
-/// `fate`.
+/// A second client acquires the lock while the network holds the first client's put. Then `fate`
+/// delivers or loses that put.
 fn lose_race(locks: &Locks, fate: fn(HeldMessage)) {
     let mut slow = locks.lock("a");
     let mut fast = locks.lock("a");
@@ -36,8 +36,8 @@ fn lose_race(locks: &Locks, fate: fn(HeldMessage)) {
     }
 }
 
-/// Goal: a client holds the lock if its put took effect, and ends as `Maybe`. The first round creates
-/// the key.
+/// Goal: a client whose put takes effect, but ends as `Maybe`, holds the lock. The first round
+/// creates the key.
 pub(crate) fn unconfirmed_acquire(lab: &Lab) {
     let locks = lab.locks(Net::Reliable);
     let mut lock = locks.lock("a");

@@ -105,8 +105,8 @@ pub(crate) fn concurrent_starts(lab: &Lab) {
     }
 }
 
-/// Makes an attempt that needs a stable leader. It returns `None` if the term changes meanwhile,
-/// and is then repeated.
+/// Runs an `attempt` that needs a stable leader, and returns its result. `attempt` returns `None`
+/// if the term changes meanwhile, and is then repeated. Fails the test if no try succeeds.
 pub(super) fn in_one_term<T>(cluster: &Cluster, attempt: impl Fn() -> Option<T>) -> T {
     const TRIES: usize = 5;
     let done = (0..TRIES).find_map(|number| {

@@ -4,8 +4,9 @@ use std::collections::HashSet;
 
 use super::*;
 
-/// A client of the churn tests gives at most one command for each such time since it began. On a
-/// real machine a long log slows the servers down, but under the virtual clock nothing else would.
+/// A client of the churn tests submits at most one command per `PACE`, on average. On a real
+/// machine a long log slows the servers down, but under the virtual clock nothing else limits the
+/// rate.
 const PACE: Duration = Duration::from_millis(25);
 
 /// Goal: five clients submit commands at the same time, and the cluster agrees over a network that

@@ -35,8 +35,8 @@ pub(crate) fn snapshot_install_unreliable_crash(lab: &Lab) {
     go_on_without_one(lab, Net::Unreliable, Fault::Crash);
 }
 
-/// In each of thirty rounds, one server has a fault. Meanwhile the others commit enough entries to
-/// remove the ones that it missed.
+/// In each of thirty rounds, one server has a fault. Meanwhile the others commit enough entries for
+/// a snapshot to replace the ones that it missed.
 fn go_on_without_one(lab: &Lab, net: Net, fault: Fault) {
     let cluster = lab.snapshotting_cluster(3, net);
     cluster.agree(3);

@@ -1,4 +1,7 @@
-//! Part 2R: randomized tests of Raft. The seed draws the cluster, the work and the faults.
+//! Part 2R: randomized tests of Raft. The seed chooses the cluster, the workload and the faults.
+//!
+//! A `Nemesis` injects the faults of a `Plan`, step by step. To shrink a failure, the runner leaves
+//! steps out; `begin_step` returns `None` for a step that must run.
 
 use lab_harness::random::wide::dimensions::SERVERS;
 use lab_harness::random::{
@@ -12,12 +15,13 @@ use super::*;
 const STEPS: usize = 30;
 /// No step begins after this time.
 const FAULTS_END: Duration = Duration::from_secs(15);
-/// The time for an agreement after all faults have ended. A call that began before may take 7 s.
+/// The time limit for an agreement after all faults have ended. An RPC that began earlier may still
+/// take 7 s.
 const AFTER_HEALING: Duration = Duration::from_secs(20);
 
 const COMMAND_BYTES_MAX: usize = 20;
 
-/// The time in which a single server elects itself.
+/// The time limit for a single server to elect itself, and again to commit.
 const ALONE: Duration = Duration::from_secs(5);
 
 /// Goal: no fault breaks a rule, and the cluster agrees when all faults have ended.
@@ -74,7 +78,7 @@ fn run(lab: &Lab, servers: usize, snapshots: Option<Interval>) {
     cluster.network().set_long_delays(random.random_bool(0.15));
     cluster.network().set_crashed_traffic_arrives(random.random_bool(0.5));
     if servers == 1 {
-        // `single_server` is the test about that, so that this bug is penalised once.
+        // If a lone server cannot commit, only `single_server` fails, so the bug is penalised once.
         let commits = || {
             cluster
                 .start(0, &command("first"))
@@ -86,7 +90,7 @@ fn run(lab: &Lab, servers: usize, snapshots: Option<Interval>) {
         );
     }
 
-    // A new leader sets a stuck follower free, and so hides that bug. So some runs check after
+    // A change of leader repairs a stuck follower, and so hides that bug. So some runs check after
     // every few steps that all servers make progress.
     let rounds = plan.steps.chunks(pick(random, &[STEPS, STEPS, 6, 2]));
     let mut nemesis = Nemesis::new(&cluster);
@@ -125,7 +129,7 @@ fn heal_and_agree(cluster: &Cluster, nemesis: &mut Nemesis<Rafts>, snapshots: Op
     }
 }
 
-/// As many servers as possible crash for good.
+/// Crashes the largest minority for good. The remaining servers must agree.
 fn agree_without_minority(cluster: &Cluster, random: &mut Random) {
     let first = random.random_range(cluster.all());
     let majority = cluster.quorum().size();
@@ -138,7 +142,8 @@ fn agree_without_minority(cluster: &Cluster, random: &mut Random) {
     }
 }
 
-/// The service of `server` has much to do.
+/// Submits a burst of commands to `server`, and sometimes keeps its service busy, so that it takes
+/// nothing from the apply channel for a while.
 fn work(cluster: &Cluster, server: usize, random: &mut Random) {
     if random.random_bool(0.3) {
         let time = Duration::from_millis(random.random_range(0..3000));
@@ -202,7 +207,8 @@ pub(crate) fn scripted_with_snapshots(lab: &Lab) {
     play_history(&script, can_copy);
 }
 
-/// A cluster of five, its messages, and a follower.
+/// Starts five servers. Returns the cluster, a wiretap that records its messages, and the follower
+/// that will be the *subject*: the one real server among scripted peers.
 fn with_subject(lab: &Lab, snapshots: Option<Interval>) -> (Cluster, Wiretap, usize) {
     let cluster = lab.cluster_with(5, Net::Reliable, snapshots);
     let wiretap = Wiretap::on(&cluster);

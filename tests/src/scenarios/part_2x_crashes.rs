@@ -1,5 +1,7 @@
 //! Part 2X: crashes at every step. After a crash, a server must remember everything that it sent
 //! before.
+//!
+//! In the scripted tests, only the *subject* is a real server. The test impersonates its peers.
 
 use std::sync::Arc;
 
@@ -9,8 +11,8 @@ use parking_lot::Mutex;
 
 use super::*;
 
-/// The number of steps of a server at which a crash is tried. The real clock has no steps, so the
-/// crash comes right after the answer.
+/// How many crash points a test tries: after one step of the server, after two, and so on. The real
+/// clock has no steps, so there the crash comes right after the answer.
 fn steps_tried() -> u64 {
     if clock() == Some(Clock::Virtual) { 60 } else { 8 }
 }
@@ -18,7 +20,8 @@ fn steps_tried() -> u64 {
 /// Goal: a server remembers a vote that it has sent, even if it crashes at the next steps. In half of
 /// the rounds it knows the term already, so that only the vote is new.
 pub(crate) fn crash_at_vote(lab: &Lab) {
-    /// A server that has just started may ignore candidates for a while. Then fewer rounds fit.
+    /// No round begins after this time. A server that has just started may ignore candidates for a
+    /// while, and then gets fewer rounds.
     const TIME_MAX: Duration = Duration::from_secs(60);
     let script = ScriptedPeers::take_over(lab.cluster(3, Net::Reliable));
     if !script.takes_copies_of(&[Kind::RequestVote]) {
@@ -33,10 +36,11 @@ pub(crate) fn crash_at_vote(lab: &Lab) {
         let known = if round % 2 == 0 { term } else { term - 100 };
         learns_terms = learns_terms && script.try_to_teach_term(known);
         if !learns_terms {
-            // It learns a term only with its vote. This vote shows that it listens to candidates.
+            // This server adopts a term only when it votes. So it gets a vote request of an earlier
+            // term, which shows that it listens to candidates.
             let _ = script.must_grant(term - 100, one, EntryId::BEST);
         }
-        // A server that ignores the logs has already voted for the candidate that taught it the term.
+        // A server that does not compare logs has already voted in `try_to_teach_term`.
         let has_voted = has_answered(&script, term, Field::VoteGranted);
         script.crash_in_steps(script.subject, steps);
         script.ask_vote(term, one, EntryId::BEST);
@@ -102,7 +106,8 @@ pub(crate) fn crash_at_append(lab: &Lab) {
                 "it crashed, and then refused the entries after it",
             );
         }
-        // A heartbeat brings only a term. Nothing depends on it, so only this test demands its save.
+        // This heartbeat changes only the term. Nothing depends on that term, so only this test
+        // requires the server to save it.
         let later = term + 500;
         if script.replicate(later, leader, last, &[], base.index).is_some_and(|it| it.yes) {
             script.restart_subject();
@@ -137,7 +142,7 @@ pub(crate) fn crash_at_snapshot(lab: &Lab) {
     cluster.agree(3);
 }
 
-/// Takes the place of a scripted test, for servers that do not take the requests of scripted peers.
+/// Runs in place of a scripted test if the servers do not accept the requests of scripted peers.
 pub(super) fn with_real_peers(lab: &Lab) {
     if lab.allows_restarts() { storm(lab) } else { part_2x_stalls::stalled_threads(lab) }
 }
@@ -165,11 +170,12 @@ pub(crate) fn storm(lab: &Lab) {
     escalate(&cluster);
 }
 
-/// A minority elects nobody, even if its candidates restart and then ask the same voters again.
+/// Checks that a minority elects nobody, even if its candidates restart and then ask the same
+/// voters again.
 fn restart_candidates_of_a_minority(cluster: &Cluster) {
     const CANDIDACIES: usize = 12;
     const LIMIT: Duration = Duration::from_secs(3);
-    /// The threads of a new server race with each other, and with the first replies.
+    /// Makes the threads of a restarted server race with each other, and with the first replies.
     const STALLS: Stalls = Stalls { one_in: 2, longest: Duration::from_millis(40) };
     let leader = cluster.check_one_leader();
     let ring: Vec<usize> = cluster.all().map(|steps| cluster.after(leader, steps)).collect();
@@ -194,8 +200,8 @@ fn restart_candidates_of_a_minority(cluster: &Cluster) {
     cluster.agree(cluster.len());
 }
 
-/// Contains the term and the machine after the crash. The machine crashes when the subject
-/// sends a vote request with a higher term.
+/// Returns a slot that the caller fills with a term and a machine. That machine crashes as soon as
+/// the subject sends a vote request with a higher term.
 fn crash_at_vote_request(script: &ScriptedPeers) -> Arc<Mutex<Option<(u64, Machine)>>> {
     let doomed = Arc::new(Mutex::new(None::<(u64, Machine)>));
     let armed = doomed.clone();
@@ -219,7 +225,8 @@ fn has_answered(script: &ScriptedPeers, term: u64, yes: Field) -> bool {
     answers.iter().any(|answer| answer.says(yes) == Some(true))
 }
 
-/// Servers crash at later steps, restart, and are disconnected, while all servers get commands.
+/// Submits commands to all servers, while random servers crash (at once or some steps later),
+/// restart, and are disconnected.
 fn disturb(cluster: &Cluster, rounds: usize) {
     for _ in 0..rounds {
         let server = cluster.random(cluster.all());

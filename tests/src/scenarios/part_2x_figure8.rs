@@ -26,7 +26,8 @@ pub(crate) fn figure8_steps(lab: &Lab) {
     let sent = Wiretap::on(&cluster);
     others.iter().for_each(|server| cluster.connect(*server));
     let fifth = cluster.winner_within(Duration::from_secs(5), &others);
-    // Some leaders refuse commands until a majority has answered. Their no-op entry does as well.
+    // Some leaders refuse commands until a majority has answered. Their no-op entry serves the same
+    // purpose.
     let sends_blank_entry = || {
         let is_own = |(entry, _): &(EntryId, &[u8])| started.term < entry.term;
         let has_own =
@@ -49,7 +50,8 @@ pub(crate) fn figure8_steps(lab: &Lab) {
     cluster.connect(second);
     cluster.check_one_leader();
     cluster.sleep_ms(1000);
-    // No client has submitted this. But some leaders begin their term with a no-op entry.
+    // The test submits no command in this term, but some leaders begin with a no-op entry. That
+    // entry rightly commits the old one.
     let is_later = |(entry, _): &(EntryId, &[u8])| started.term < entry.term;
     let followed =
         !wiretap.requests(|request| request.entries().last().is_some_and(is_later)).is_empty();

@@ -1,4 +1,6 @@
-//! Part 2X: how a follower handles requests of a leader. The test sends them directly.
+//! Part 2X: how a follower handles the requests of a leader.
+//!
+//! Only the *subject* is a real server. The test impersonates its peers, and writes their requests.
 
 use super::*;
 
@@ -13,7 +15,7 @@ pub(crate) fn conflicts(lab: &Lab) {
     if !lab.allows_restarts() {
         return;
     }
-    // The same requests have just passed without restarts.
+    // The same requests have just passed without restarts, so a failure now points to persistence.
     lab.suspect("P1");
     script.play(|term| run_conflicts(&script, term, true));
 }

@@ -56,8 +56,8 @@ fn repeat_all(cluster: &Cluster, commands: u64) {
     cluster.agree(3);
 }
 
-/// Sends all requests to `server` again, except vote requests that would begin a new term:
-/// first in their original order, and then some at random.
+/// Sends earlier requests to `server` again, through `end`: up to `MOST` in their original order,
+/// then all snapshots, then random requests, and then the last two snapshots, the newer one first.
 fn repeat(cluster: &Cluster, wiretap: &Wiretap, server: usize, end: &str) {
     const MOST: usize = 60;
     let requests =

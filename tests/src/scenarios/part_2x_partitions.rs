@@ -22,7 +22,8 @@ pub(crate) fn one_way_links(lab: &Lab) {
     cluster.agree(SERVERS);
 }
 
-/// A failed run is repeated with the odd size, so its report can say that it needs the even one.
+/// The number of servers. The seed always chooses four. A failed run is repeated with five, so that
+/// its report can say whether the failure needs an even number.
 static EVEN_SIZE: Dimension = Dimension {
     name: "servers",
     values: &[(5, 0), (4, 1)],
@@ -66,7 +67,8 @@ pub(crate) fn half_a_leader(lab: &Lab) {
     cluster.network().mend_all();
     cluster.agree(servers);
 
-    // The leader reaches only its half. The checkers see whether that commits, or the other half elects.
+    // The leader reaches only its half. The checkers fail the test if that half commits without a
+    // majority, or if the other half elects a leader without one.
     let leader = cluster.check_one_leader();
     let ring: Vec<usize> = cluster.all().map(|steps| cluster.after(leader, steps)).collect();
     let (own, other) = ring.split_at(servers / 2);

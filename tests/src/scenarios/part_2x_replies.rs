@@ -17,12 +17,12 @@ pub(crate) fn late_votes(lab: &Lab) {
     let others = cluster.only_candidate(candidate);
     let votes = hold_votes_after_getting_ahead(&cluster, candidate);
 
-    // Both other servers vote for it, but it does not get the votes.
+    // Both other servers vote for the candidate, but the network holds their votes.
     let held = expect_held(&cluster, &votes, 2, "votes for the only candidate");
     let term = held.iter().filter_map(request_term).max();
     let term = term.unwrap_or_default();
 
-    // It starts another election, and reaches no server. Then the old votes arrive.
+    // The candidate starts another election, and reaches no server. Then the old votes arrive.
     let again = cluster.hold(move |message| {
         message.is_of(Direction::Request, Kind::RequestVote, candidate)
             && message.request_term().is_some_and(|later| term < later)
@@ -36,8 +36,8 @@ pub(crate) fn late_votes(lab: &Lab) {
     cluster.one_with_retry(&command(100), 3);
 }
 
-/// Goal: a server sees a later term at the moment of its last vote. Then it does not lead that
-/// term.
+/// Goal: a candidate that sees a later term just as its deciding vote arrives does not lead that
+/// later term.
 pub(crate) fn last_vote(lab: &Lab) {
     let rounds = if clock() == Some(Clock::Virtual) { 12 } else { 4 };
     let cluster = lab.cluster(3, Net::Reliable);
@@ -53,7 +53,8 @@ pub(crate) fn last_vote(lab: &Lab) {
         let held = expect_held(&cluster, &votes, 2, "votes for the only candidate");
         let message = cluster.reached(held.last(), "a vote");
         let term = cluster.reached(request_term(message), "a vote request with a term");
-        // Another candidate of the next term has a short log. It needs no vote to show its term.
+        // A rival of the next term asks for a vote. Its log is too short to get one, but the
+        // request still reveals its term.
         let numbers = [
             (Field::Term, term + 1),
             (Field::CandidateId, other as u64),
@@ -94,7 +95,8 @@ pub(crate) fn sent_then(lab: &Lab) {
         cluster.not_reached("a leader that keeps its leadership while nothing disturbs it");
     }
     if acks.wait(2, TIMEOUT).is_none() {
-        // No limit: after one late heartbeat, another leader may have replaced this one.
+        // The failure names no time limit: after one late heartbeat, another leader may have
+        // replaced this one.
         cluster.fail(
             Breach::NEVER_COMMITTED,
             "2 acknowledgements of one command",
@@ -129,7 +131,8 @@ pub(crate) fn late_acknowledgements(lab: &Lab) {
     lead_twice(&lab.cluster(5, Net::Reliable), true);
 }
 
-/// With `late`, the acknowledgements of the first term arrive two terms later.
+/// Makes one server lead twice, with its entries overwritten in between. With `late`, the
+/// acknowledgements of its first term arrive two terms later.
 fn lead_twice(cluster: &Cluster, late: bool) {
     let index = cluster.one(&command(100), 5);
     let leader = cluster.check_one_leader();
@@ -179,7 +182,8 @@ fn lead_twice(cluster: &Cluster, late: bool) {
     cluster.check_follows(last, index);
 }
 
-/// `candidate` has votes of `term`, but not of a later one. Returns whether it leads.
+/// Reports a violation if `candidate` leads a term after `term`, the last in which it got votes.
+/// Returns whether it leads.
 fn check_leads_no_term_after(cluster: &Cluster, candidate: usize, term: u64) -> bool {
     let leads = cluster.state(candidate).filter(|state| state.is_leader);
     if let Some(state) = leads.filter(|state| term < state.term) {
@@ -196,8 +200,8 @@ fn check_leads_no_term_after(cluster: &Cluster, candidate: usize, term: u64) -> 
     leads.is_some()
 }
 
-/// Lets the term of `candidate` rise, and holds all votes for it from then on. It does not win
-/// before that either.
+/// Lets the term of `candidate` rise above the others', and returns a hold on the votes for it. The
+/// hold begins first, so the candidate cannot win meanwhile.
 fn hold_votes_after_getting_ahead(cluster: &Cluster, candidate: usize) -> Hold {
     let votes = cluster.hold(move |message| {
         message.is_of(Direction::Reply, Kind::RequestVote, candidate)
@@ -216,7 +220,7 @@ fn hold_acknowledgements(cluster: &Cluster, leader: usize, follower: Option<usiz
     })
 }
 
-/// Waits for `count` messages, which must come.
+/// Waits until `hold` has `count` messages, and returns them. Fails the test after `TIMEOUT`.
 fn expect_held(cluster: &Cluster, hold: &Hold, count: usize, what: &str) -> Vec<Message<'static>> {
     hold.wait(count, TIMEOUT).unwrap_or_else(|| {
         let seen = format!("{} came within {}", hold.list().len(), seconds(TIMEOUT));

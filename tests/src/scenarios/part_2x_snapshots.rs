@@ -1,5 +1,7 @@
 //! Part 2X: snapshots that are old, that arrive again, that cover only a part of the log, or that
 //! are made while another one is sent.
+//!
+//! In the scripted tests, only the *subject* is a real server. The test impersonates its peers.
 
 use std::sync::Arc;
 
@@ -9,7 +11,8 @@ use super::*;
 /// long as a few commands take.
 const STALLS: Stalls = Stalls { one_in: 2, longest: Duration::from_millis(20) };
 
-/// A cluster with snapshots, its messages, and one of its followers.
+/// Starts a cluster with snapshots. Returns it, a wiretap that records its messages, and a
+/// follower.
 fn with_follower(lab: &Lab) -> (Cluster, Wiretap, usize) {
     let cluster = lab.snapshotting_cluster(3, Net::Reliable);
     let wiretap = Wiretap::on(&cluster);
@@ -19,7 +22,7 @@ fn with_follower(lab: &Lab) -> (Cluster, Wiretap, usize) {
 }
 
 /// Goal: acknowledged entries after a snapshot stay in the log. The entries in a snapshot are
-/// delivered once and in order. An older snapshot changes nothing. All this is also true after a
+/// applied once and in order. An older snapshot changes nothing. All this is also true after a
 /// crash.
 pub(crate) fn partial_snapshot(lab: &Lab) {
     let (cluster, wiretap, away) = with_follower(lab);
@@ -61,8 +64,8 @@ pub(crate) fn partial_snapshot(lab: &Lab) {
     });
 }
 
-/// The same goal if the test cannot write the submission's snapshots. Its own ones arrive again,
-/// when only this follower and its leader have the entries after them.
+/// Replaces `partial_snapshot` if the test cannot write snapshots in the submission's form. Real
+/// snapshots arrive again, when only `follower` and its leader have the entries after them.
 fn repeat_own_snapshots(cluster: &Cluster, wiretap: &Wiretap, follower: usize) {
     cluster.make_extra_end("repeater", follower);
     for crash in [false, true] {
@@ -86,7 +89,7 @@ fn repeat_own_snapshots(cluster: &Cluster, wiretap: &Wiretap, follower: usize) {
     }
 }
 
-/// Three snapshots arrive while the subject installs or delivers another one, or makes its own.
+/// Three snapshots arrive while the subject installs or applies another one, or makes its own.
 fn snapshots_at_once(script: &Arc<ScriptedPeers>, term: u64) -> PlayResult {
     // The service makes a snapshot of the entry after this one, while the next round begins.
     let last = EntryId { index: script.base().index.next_multiple_of(10) + 8, term };
@@ -146,7 +149,7 @@ pub(crate) fn snapshot_again(lab: &Lab) {
             }
         }
         if 0 < round {
-            last = cluster.agree(3); // Old data in memory shows only in the next save.
+            last = cluster.agree(3); // An old snapshot kept in memory shows only in the next save.
         }
         cluster.check_saved_state_bytes();
         cluster.crash_and_restart_all();
@@ -226,8 +229,9 @@ pub(crate) fn lost_acknowledgements(lab: &Lab) {
     overtake_snapshot(&cluster, MAKES_SNAPSHOTS);
 }
 
-/// A follower gets a snapshot that is newer than its own, when it has applied later entries. If its service
-/// goes back, the next entry shows whether that loses commands.
+/// A follower gets a snapshot that is newer than its own, but older than the entries that it has
+/// applied. If its service goes back to that snapshot, the next entry shows whether commands are
+/// lost.
 fn overtake_snapshot(cluster: &Cluster, leader: usize) {
     cluster.agree(3);
     cluster.make_leader(leader);
@@ -250,7 +254,8 @@ fn overtake_snapshot(cluster: &Cluster, leader: usize) {
     let early = snapshots.wait(1, Duration::from_millis(500)).unwrap_or_default();
     drop(entries);
     cluster.sleep_ms(5);
-    // A leader may wait for its reply, so the call fails, and only a copy arrives.
+    // A leader may send nothing until the snapshot's call ends. So the test lets the call fail, and
+    // delivers a copy later.
     discard(snapshots);
     cluster.agree_times(3, 3);
     cluster.make_extra_end("repeater", follower);
@@ -322,8 +327,8 @@ fn next(last: EntryId, term: u64) -> EntryId {
     EntryId { index: last.index + 1, term }
 }
 
-/// A leader has other entries in the place of the subject's last ones. It commits its own, and
-/// sends them as a snapshot that ends in `last_term`. No entry of the subject may stay after that.
+/// A leader's log conflicts with the subject's last entries. The leader sends its own entries as a
+/// snapshot that ends in `last_term`. The subject must then drop its whole log.
 fn snapshot_of_another_history(
     script: &ScriptedPeers,
     term: u64,
@@ -355,7 +360,7 @@ fn snapshot_of_another_history(
 }
 
 /// A message begins inside the subject's snapshot, and conflicts with the entry after it. The
-/// subject may ignore this message. But it must not take its own entry for the committed one.
+/// subject may ignore this message, but must not mistake its own entry for the committed one.
 fn conflict_after_snapshot(script: &ScriptedPeers, term: u64) -> PlayResult {
     let base = script.base();
     let end = EntryId { index: base.index + 1, term };
@@ -379,7 +384,8 @@ fn must_continue(script: &ScriptedPeers, term: u64, last: EntryId) -> PlayResult
 }
 
 fn run_partial_snapshot(script: &ScriptedPeers, term: u64, crash: bool) -> PlayResult {
-    // One play begins right after a snapshot of the service, so that it makes none meanwhile.
+    // The run with crashes begins right after a snapshot of the service (at index 9, 19, ...), so
+    // that the service makes none meanwhile.
     while crash && script.base().index % 10 != 9 {
         must_continue(script, term, script.base())?;
     }

@@ -1,5 +1,7 @@
 //! Part 2X: threads that are stalled between two critical sections, or before they apply an entry.
 //! Meanwhile the state may change.
+//!
+//! In the scripted tests, only the *subject* is a real server. The test impersonates its peers.
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
@@ -7,7 +9,7 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use super::part_2x_votes::ask_at_once;
 use super::*;
 
-/// Half of all locks are taken up to this many milliseconds late.
+/// Stalls that delay half of all lock acquisitions, thread starts and sends by up to `longest_ms`.
 fn often(longest_ms: u64) -> Option<Stalls> {
     Some(Stalls { one_in: 2, longest: Duration::from_millis(longest_ms) })
 }
@@ -38,8 +40,8 @@ pub(crate) fn stalled_candidate(lab: &Lab) {
         let state = script.reached(script.state(script.subject), "the server to tell its term");
         let term = state.term + 10;
         scripted_term.store(term, Ordering::Relaxed);
-        // The subject votes for the server that asks again later. This vote does not count in the
-        // next term.
+        // The subject votes for `other` in this term. In the next term, that old vote must not let
+        // `other` get a new one.
         learns_terms = learns_terms && script.try_to_teach_term(term);
         script.ask_vote(term, other, EntryId::BEST);
         script.next_candidacy(term);
@@ -70,7 +72,7 @@ pub(crate) fn stalled_votes(lab: &Lab) {
         let answers = ask_at_once(&script, asked);
         let told = answers.iter().flatten().map(|answer| answer.term).max().unwrap_or_default();
         script.must_not_be_below(told);
-        // Its last save must have its latest state.
+        // If the subject voted in the later term, its last save must have that term and that vote.
         let has_vote = |number: &usize| answers[*number].is_some_and(|answer| answer.yes);
         if let Some(number) = [1, 3].into_iter().find(has_vote)
             && lab.allows_restarts()

@@ -108,7 +108,7 @@ pub(crate) fn told_by_a_reply(lab: &Lab) {
     if !script.takes_copies_of(&[Kind::AppendEntries]) {
         return;
     }
-    // The subject is in a lower term, and gets a request of the leader of `term`.
+    // The old leader, now among scripted peers, gets a request of the leader of a later `term`.
     script.play(|term| {
         let leader = script.peer(1);
         let base = script.base();

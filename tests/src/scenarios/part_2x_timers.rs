@@ -1,5 +1,8 @@
 //! Part 2X: the election timer. Some messages restart it, others must not. The tests first measure
 //! how long the submission usually waits, and judge by that.
+//!
+//! Only the *subject* is a real server. The test impersonates its peers. `must_stand` requires the
+//! subject to start an election in time, although it keeps getting the given messages.
 
 use lab_harness::rules::seconds;
 use std::cell::Cell;
@@ -8,7 +11,7 @@ use super::*;
 
 /// The number of waits that the test measures for a server.
 const WAITS: usize = 10;
-/// If the waits differ by less than this part of the longest one, they are not random.
+/// The waits are not random if they differ by less than the longest one divided by this number.
 const SPREAD_PART: u32 = 20;
 /// The pause between two messages of the test.
 const PAUSE_MS: u64 = 20;
@@ -62,7 +65,8 @@ pub(crate) fn refused_candidates(lab: &Lab) {
     let ask_with_empty_log = |term| {
         let answer = script.ask_vote(term, other, EntryId::default());
         granted_count.set(granted_count.get() + u64::from(answer.is_some_and(|it| it.yes)));
-        // A granted vote rightly restarts the timer. If votes keep it from running out, they are the bug.
+        // A granted vote rightly restarts the timer. So if wrongly granted votes keep the timer
+        // from running out, report the votes, and not the timer.
         if limit / 2 < Duration::from_millis(granted_count.get() * PAUSE_MS) {
             script.fail(
                 Breach::VOTE_FOR_STALE_LOG,
@@ -121,7 +125,8 @@ pub(crate) fn hears_its_leader(lab: &Lab) {
     follow(&script, limit, 9);
 }
 
-/// The leader's messages continue this many entries after the end of the subject's log.
+/// Waits until the subject is a candidate, and then sends it heartbeats of that term for `limit`.
+/// It must start no election. Their previous index is `missing` entries beyond the end of its log.
 fn follow(script: &ScriptedPeers, limit: Duration, missing: u64) {
     let last = script.wiretap.last_candidacy(script.subject).unwrap_or_default();
     let term = script.next_candidacy(last);

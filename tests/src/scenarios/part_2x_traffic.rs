@@ -5,8 +5,8 @@ use super::*;
 /// Goal: a disconnected peer does not cost more and more messages.
 pub(crate) fn silent_peer_costs_little(lab: &Lab) {
     const SERVERS: usize = 3;
-    /// The normal traffic of the servers, and the same number again for elections of the
-    /// disconnected server.
+    /// The usual limit of 20 calls a second for each server, doubled for the elections of the
+    /// disconnected one.
     const CALLS_A_SECOND_MAX: u64 = 2 * 3 * 20;
     let cluster = lab.cluster(SERVERS, Net::Reliable);
     for _ in 0..3 {
@@ -45,11 +45,11 @@ pub(crate) fn conflict_costs_little(lab: &Lab) {
     const SERVERS: usize = 3;
     const COMMANDS: usize = 100;
     const COMMAND_BYTES: usize = 2000;
-    /// Entries that only the follower has, and entries that it lacks.
+    /// The number of entries that only the follower has, and the number that it lacks.
     const OWN: usize = 3;
     const MISSING: usize = 5;
-    /// Half the size of the entries before them. Even a leader that goes back one entry at a time,
-    /// and always sends all later entries, needs less.
+    /// The limit for the repair: half the size of the entries that both logs share. Even a leader
+    /// that goes back one entry at a time, and always sends all later entries, needs less.
     const BYTES_MAX: u64 = (COMMANDS * COMMAND_BYTES / 2) as u64;
     let cluster = lab.cluster(SERVERS, Net::Reliable);
     for _ in 0..COMMANDS {

@@ -1,4 +1,6 @@
-//! Part 2X: the votes of a server. The test asks for them directly.
+//! Part 2X: the votes of a server.
+//!
+//! Only the *subject* is a real server. The test impersonates its peers, and writes their requests.
 
 use std::sync::Arc;
 
@@ -33,8 +35,8 @@ pub(crate) fn one_vote(lab: &Lab) {
         let later = term + TERMS_APART;
         script.must_grant(later, other, EntryId::BEST)?;
         script.must_not_vote_again(later, one, &format!("it voted for server {other}"));
-        // The subject knows this term before it votes, so only the vote is new. If it ignores the term,
-        // it has no such moment.
+        // The subject learns this term before it votes, so only the vote needs a save. A server
+        // that ignores the term of a refused candidate learns both at once.
         let known = later + TERMS_APART;
         script.try_to_teach_term(known);
         script.must_grant(known, one, EntryId::BEST)?;
@@ -85,8 +87,8 @@ pub(crate) fn votes_at_once(lab: &Lab) {
     }
 }
 
-/// These candidates ask for the subject's vote in their terms, all at the same moment. No term may
-/// have two votes.
+/// Sends a vote request for each pair of term and candidate in `asked`, all at the same moment, and
+/// returns the answers. Fails the test if a term has two votes.
 pub(super) fn ask_at_once(
     script: &Arc<ScriptedPeers>,
     asked: [(u64, usize); 4],

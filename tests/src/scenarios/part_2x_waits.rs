@@ -61,7 +61,7 @@ pub(crate) fn returns_at_once(lab: &Lab) {
 
 /// The time limit for something that must happen immediately, for example for a call that may not
 /// wait. An event loop may look for requests only every few milliseconds. Under the real clock, the
-/// machine may be late.
+/// machine may be overloaded.
 pub(super) fn at_once() -> Duration {
     Duration::from_millis(if clock() == Some(Clock::Virtual) { 50 } else { 500 })
 }
@@ -152,7 +152,7 @@ pub(crate) fn short_absences(lab: &Lab) {
     snapshot_without_reply(&cluster, &wiretap);
 }
 
-/// The leader has sent a snapshot to a peer, and gets no reply to it.
+/// Checks that a leader keeps sending to a peer while its snapshot to that peer has no reply.
 fn snapshot_without_reply(cluster: &Cluster, wiretap: &Wiretap) {
     let leader = cluster.check_one_leader();
     let behind = cluster.after(leader, 1);

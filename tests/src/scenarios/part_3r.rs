@@ -1,5 +1,8 @@
-//! Part 3R: randomized tests of the key/value service. The seed draws the cluster, the clients and the
-//! faults. The history of each run must be linearizable.
+//! Part 3R: randomized tests of the key/value service. The seed chooses the cluster, the clients
+//! and the faults. The history of each run must be linearizable.
+//!
+//! A `Nemesis` injects the faults of a `Plan`, step by step. To shrink a failure, the runner leaves
+//! steps out; `begin_step` returns `None` for a step that must run.
 
 use lab_harness::random::wide::dimensions::SERVERS;
 use lab_harness::random::{Features, Nemesis, Plan, Random, Workload, check_service_logs, pick};
@@ -11,7 +14,7 @@ use super::*;
 const STEPS: usize = 30;
 /// No step begins after this time.
 const FAULTS_END: Duration = Duration::from_secs(15);
-/// The time for all operations after all faults have ended.
+/// The time limit for all operations after all faults have ended.
 const AFTER_HEALING: Duration = Duration::from_secs(15);
 
 /// Goal: no fault lets a client read a wrong value, and all operations end when the faults do.
@@ -47,7 +50,7 @@ fn run(lab: &Lab, snapshot_above: Option<usize>) {
     cluster.network().set_crashed_traffic_arrives(random.random_bool(0.5));
     let everyone = cluster.everyone();
     if servers == 1 {
-        // `2R::single_server` is the test about that, so that this bug is penalised once.
+        // If a lone server cannot commit, only `2R::single_server` fails: one penalty for one bug.
         let first = Background::start(cluster.client(&everyone), "a put", |it| it.put("first", ""));
         if !cluster.wait_until(Duration::from_secs(5), 50, || first.is_done()) {
             cluster.not_reached("a single server to answer");
@@ -121,7 +124,7 @@ fn cut_off_leader(cluster: &KvCluster, leader: usize, clients: &[Background], st
     cluster.connect_all();
 }
 
-/// No two servers reach each other for longer than a clerk may expect.
+/// Cuts all servers off from each other for 6 to 16 s, which is longer than a clerk may expect.
 fn long_outage(cluster: &KvCluster, random: &mut Random) {
     let before_ms = random.random_range(0..2000);
     let time = Duration::from_secs(random.random_range(6..=16));

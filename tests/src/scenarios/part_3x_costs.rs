@@ -2,20 +2,22 @@
 
 use super::*;
 
-/// The requests of one clerk in a second. A pause of 3 ms after each round is enough for that.
+/// The most requests that a clerk may send in a second. A pause of 3 ms after each round of the
+/// servers stays within this limit.
 pub(super) const REQUESTS_MAX: u64 = 1000;
-/// The operations before the first measurement of a server, and the additional ones of the second.
+/// The memory tests measure a server after `FEW` operations, and with `MORE` operations on top.
 pub(super) const FEW: usize = 200;
 pub(super) const MORE: usize = 4000;
 
-/// Links this fast do not slow down a loop without a pause.
+/// Heals all links and makes them so fast that latency cannot slow down a loop that has no pause.
 pub(super) fn make_links_fast(world: &World) {
     let latency = Duration::from_micros(50);
     world.network().mend_all();
     world.network().set_latency(Delay::uniform(latency, latency));
 }
 
-/// Restarts the servers of a group apart from each other. So none leads, and all refuse at once.
+/// Restarts the servers of `group`, and cuts them off from each other. So none leads, and all
+/// refuse requests at once.
 pub(super) fn restart_without_leader<K: GroupKind>(group: &Group<K>) {
     group.restart_servers(&group.everyone());
     group.divide(&group.everyone().chunks(1).collect::<Vec<_>>());
@@ -31,7 +33,7 @@ pub(super) fn count_requests<K: GroupKind>(group: &Group<K>) -> u64 {
     ((count().sum::<u64>() - before) as f64 / (now() - began).as_secs_f64()) as u64
 }
 
-/// One clerk waits for `group`, which has no leader.
+/// Checks the request rate of the one clerk that waits for `group`, which has no leader.
 pub(super) fn check_clerk_pauses<K: GroupKind>(group: &Group<K>) {
     let what = "requests of one clerk in a second, while no server leads";
     group.check(check_at_most(REQUESTS_MAX, count_requests(group), Breach::CLERK_FLOODS, what));

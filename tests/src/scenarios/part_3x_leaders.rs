@@ -75,7 +75,7 @@ pub(crate) fn reused_index(lab: &Lab) {
     cluster.connect_all();
     cluster.sleep_ms(1000);
     check_not_acknowledged(&cluster, &four, s1, 4);
-    discard(entries); // Their term is over.
+    discard(entries); // S1's held requests belong to a term that is over.
 
     for operation in [&one, &two, &three, &four] {
         cluster.connect_client(operation.client, &cluster.everyone());
@@ -115,7 +115,7 @@ fn append_at(
     (append, pause)
 }
 
-/// `append` may only be acknowledged if it was applied.
+/// Fails the test if `append` was acknowledged, but a read does not find its value.
 fn check_not_acknowledged(cluster: &KvCluster, append: &Background, server: usize, number: u32) {
     if !append.is_done() {
         return;
@@ -185,8 +185,8 @@ pub(crate) fn remembered_leader(lab: &Lab) {
 fn stay_with_leader(cluster: &KvCluster) {
     const CLIENTS: u32 = 8;
     const APPENDS: u32 = 10;
-    /// One for two operations. A client that always begins with the same server needs two for each
-    /// operation, on average.
+    /// The limit for requests to other servers than the leader: one for every two operations. A
+    /// client that always begins with the same server needs two for each operation, on average.
     const STRAYS_MAX: u64 = (CLIENTS * APPENDS / 2) as u64;
     let count = Arc::new(AtomicU64::new(0));
     let leads = Arc::new(AtomicUsize::new(0));

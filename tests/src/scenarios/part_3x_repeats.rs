@@ -39,8 +39,8 @@ pub(crate) fn late_duplicates(lab: &Lab) {
     main.check_all_appends(0..3, 150);
 }
 
-/// Goal: the first reply of each server to each client is lost, so the client repeats every
-/// operation after it was applied.
+/// Goal: clients repeat many operations after these were applied, because nearly every other reply
+/// is lost. Each operation takes effect once.
 pub(crate) fn lost_replies(lab: &Lab) {
     let cluster = lab.kv_cluster(KvSetup { clients: 3, ..KvSetup::THREE });
     let mut main = cluster.client(&cluster.everyone());
@@ -61,8 +61,8 @@ pub(crate) fn lost_replies(lab: &Lab) {
     }
 }
 
-/// A client repeats its put after `main` has read and replaced the value. Returns whether it came
-/// to that.
+/// Makes a client repeat its put after `main` has read and replaced the value. Returns whether the
+/// test reached that point.
 fn repeat_put(cluster: &KvCluster, main: &mut Client) -> bool {
     let client = cluster.client(&[cluster.leader_among(&cluster.everyone())]);
     let number = client.number;
@@ -94,7 +94,8 @@ fn lose_every_other_reply(cluster: &KvCluster) {
             let mut counts = counts.lock();
             let count = counts.entry(link).or_default();
             *count += 1;
-            // A client may send two requests for each try. So the pattern changes now and then.
+            // A client may send two requests for each try, and would then always lose the same one.
+            // So every fifth reply breaks the pattern.
             *count % 2 == 1 && !count.is_multiple_of(5)
         }
     });

@@ -78,8 +78,8 @@ pub(crate) fn restart_storm(lab: &Lab) {
         let stay_down = cluster.random(0..2);
         start_first(&cluster, &mut down, stay_down);
         let up: Vec<_> = cluster.all().filter(|server| !down.contains(server)).collect();
-        // In half of the cases, the leader crashes. Only after that does a new leader show its own
-        // state.
+        // In half of the cases, the leader crashes. Clients see the state of another server only
+        // when it leads.
         let server = match cluster.leader_now(&up) {
             Some(leader) if cluster.chance(500) => leader,
             _ => up[cluster.random(0..up.len())],
@@ -98,9 +98,9 @@ pub(crate) fn restart_storm(lab: &Lab) {
     }
 }
 
-/// Goal: a service that waits for its own threads under its lock stops (L4). It would do so when a
-/// follower returns and applies many operations at once, when a leader has many waiting handlers, and
-/// when it applies operations whose handlers have given up.
+/// Goal: the service does not deadlock by waiting for its own threads under its lock (L4). The test
+/// provokes that in three ways: a follower returns and applies many operations at once, a leader
+/// has many waiting handlers, and a leader applies operations whose handlers have given up.
 ///
 /// A wait under a lock alone is no failure here. If a Raft has no locks, its `start` may wait a
 /// moment for the thread that owns the state.
@@ -152,8 +152,8 @@ fn start_first(cluster: &KvCluster, down: &mut VecDeque<usize>, left: usize) {
 /// Clients that write and read one key until `stop` is set. Each returns the number of its writes.
 ///
 /// Half of the operations are appends, and `puts` of 100 replace the value. Replacements are rare,
-/// and come after a read. Otherwise they remove appends that no client has read, and the search for
-/// an order takes too long.
+/// and come after a read. Otherwise they would remove appends that no client has read, and the
+/// linearizability check would take too long.
 fn spawn_clients(cluster: &KvCluster, count: u32, puts: u32, stop: &Flag) -> Vec<JoinHandle<u32>> {
     let client = |me| {
         let stop = stop.clone();

@@ -1,8 +1,10 @@
-//! Part 4B: the sharded key/value service, in the stories of MIT's lab. The controller is scripted.
+//! Part 4B: the sharded key/value service, in the scenarios of MIT's lab. The test impersonates the
+//! controller.
 //!
-//! Every written value is unique, and every history must be linearizable. So a scenario only reads,
-//! and the check of the history judges what it has read. `docs/battery/lab4.md` lists the differences
-//! from MIT's tests.
+//! Every written value is unique, and every history must be linearizable. So a scenario need not
+//! compare values: it reads, and the linearizability check judges the results. `round` reads each
+//! key and appends to it, and `settle` waits until all moves have finished. `docs/battery/lab4.md`
+//! lists the differences from MIT's tests.
 
 use labapi::GroupId;
 
@@ -30,7 +32,8 @@ pub(super) fn keys_of(cluster: &ShardedCluster, group: GroupId) -> Vec<&'static 
     owners.filter(|(_, owner)| *owner == group).map(|(key, _)| key).collect()
 }
 
-/// Goal: each group has only its own shards. While one is down, exactly the other's keys are read.
+/// Goal: each group has only its own shards. While one group is down, clients can read the other
+/// group's keys, and no others.
 pub(crate) fn static_shards(lab: &Lab) {
     let (cluster, mut client) = begin(lab, ShardedSetup::TWO, &[A, B]);
     cluster.settle();

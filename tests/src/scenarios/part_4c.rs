@@ -8,7 +8,8 @@ use super::*;
 
 /// The size of each shard. Configurations, request tables and encoding are small next to it.
 const SHARD_BYTES: usize = 20_000;
-/// A server may save this much in addition to its shards. So a single kept shard is too much.
+/// A server may save this much in addition to its shards. It is less than a shard, so a single
+/// shard that was not deleted fails the test.
 const SLACK_BYTES: usize = SHARD_BYTES * 3 / 4;
 
 /// The keys with the large values. Nobody reads them before the end, because a request table may
@@ -102,8 +103,8 @@ fn check_serves(cluster: &ShardedCluster, keys: &[&'static str], down: GroupId) 
     }
 }
 
-/// Crashes `down`, and changes the owners. Then all shards must be served that `down` neither gives
-/// nor gets.
+/// Crashes `down`, and makes `after` the owners. Each shard that `down` owns neither before nor
+/// after must then be served.
 fn move_without(cluster: &ShardedCluster, down: GroupId, after: [GroupId; SHARD_COUNT]) {
     cluster.settle();
     let before = cluster.config().shards;

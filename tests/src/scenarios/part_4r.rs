@@ -1,5 +1,8 @@
-//! Part 4R: randomized tests of the controller and of the sharded service. The seed draws the groups,
-//! the clients, the configurations and the faults. Each history must be linearizable.
+//! Part 4R: randomized tests of the controller and of the sharded service. The seed chooses the
+//! groups, the clients, the configurations and the faults. Each history must be linearizable.
+//!
+//! A `Nemesis` injects the faults, step by step. To shrink a failure, the runner leaves steps out;
+//! `begin_step` returns `None` for a step that must run.
 
 use lab_harness::random::{
     Features, MoveStep, Nemesis, Plan, Random, ShardNemesis, Workload, check_service_logs, pick,
@@ -12,7 +15,7 @@ use super::*;
 const STEPS: usize = 30;
 /// No step begins after this time.
 const FAULTS_END: Duration = Duration::from_secs(12);
-/// The time for all moves and operations after all faults have ended.
+/// The time limit for all moves and operations after all faults have ended.
 const AFTER_HEALING: Duration = Duration::from_secs(25);
 
 fn new_random(lab: &Lab) -> Random {
@@ -22,7 +25,7 @@ fn new_random(lab: &Lab) -> Random {
 /// Goal: no fault lets the controller lose, repeat or change a configuration.
 pub(crate) fn controller(lab: &Lab) {
     let random = &mut new_random(lab);
-    // A single server is only in `2R::single_server`, so that this bug is penalised once.
+    // At least two servers: only `2R::single_server` penalises a Raft that cannot commit alone.
     let servers = pick(random, &[2, 3, 3, 3, 3, 5]);
     let admin_count = random.random_range(1..=4);
     let plan = Plan::draw(random, Features { snapshots: false, clients: true }, STEPS);
@@ -114,7 +117,8 @@ pub(crate) fn moves_with_snapshots(lab: &Lab) {
     run(lab, Some(lab.with_random(|random| pick(random, &[1, 1, 300, 1000]))));
 }
 
-/// The keys are in three shards, so that most moves matter.
+/// Chooses the workload, and describes the run's setup. The keys are in three shards, so that most
+/// moves matter.
 fn draw_workload(lab: &Lab, random: &mut Random, setup: ShardedSetup) -> Workload {
     let workload = Workload::draw(random, &[KEYS[4], KEYS[5], "h4 too", KEYS[9]]);
     let ShardedSetup { groups, servers, snapshot_above, .. } = setup;
@@ -162,7 +166,8 @@ fn run(lab: &Lab, snapshot_above: Option<usize>) {
     }
 }
 
-/// The logs must become small. A new configuration has just given each leader an entry of its own.
+/// Checks that the logs become small. Call it after a new configuration, which gives each leader an
+/// entry of its own term.
 fn check_logs(cluster: &ShardedCluster, above: usize) {
     for group in cluster.groups() {
         check_service_logs(group, &group.everyone(), above, AFTER_HEALING);

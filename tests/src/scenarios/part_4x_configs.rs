@@ -26,7 +26,7 @@ fn start_appends(
     clients.into_iter().map(|(client, key)| cluster.start_append(client, key)).collect()
 }
 
-/// Ends all faults between parties, and waits until the operations and all moves have finished.
+/// Ends all network faults, and waits until the `operations` and all moves have finished.
 pub(super) fn finish(cluster: &ShardedCluster, operations: &[Background]) {
     cluster.mend();
     operations.iter().for_each(|operation| operation.check_ends(ANSWER_LIMIT));
@@ -164,7 +164,7 @@ pub(crate) fn relay(lab: &Lab) {
 }
 
 /// Goal: a leader that has missed a move does not answer from its own copy.
-/// Method: it is cut off from its peers and from the controller. A client reaches only this server.
+/// Method: the leader is cut off from its peers and the controller. A client reaches only that server.
 pub(crate) fn stale_owner(lab: &Lab) {
     let (cluster, mut client) = begin(lab, ShardedSetup::TWO, &[A]);
     let group = cluster.group(A);
@@ -189,7 +189,8 @@ pub(crate) fn stale_owner(lab: &Lab) {
     cluster.read_all(&mut client);
 }
 
-/// Every group gives all its shards to the next one, or two groups exchange theirs.
+/// The owners of the shards in four configurations in a row. From one to the next, every group
+/// passes all its shards on, or two groups exchange theirs.
 fn rotations() -> [[GroupId; SHARD_COUNT]; 4] {
     let shards = |[x, y, z]: [GroupId; 3]| [x, x, x, x, z, y, y, y, z, z];
     [[B, A, C], [C, B, A], [A, C, B], [A, B, C]].map(shards)

@@ -26,7 +26,7 @@ pub(crate) fn change_without_reply(lab: &Lab) {
         });
         cluster.sleep_ms(1000);
         if round == 1 {
-            cluster.restart_servers(&cluster.everyone()); // The table must come back from the log.
+            cluster.restart_servers(&cluster.everyone()); // The log must restore the request table.
         }
         cluster.network().mend_all();
         admin = repeating.join().expect("a client ends");

@@ -8,7 +8,8 @@ use super::part_4b::begin;
 use super::part_4x_configs::finish;
 use super::*;
 
-/// The queries of one clerk or server in a second. A query takes 4 ms, so a pause of 3 ms is enough.
+/// The most queries that a clerk or a server may send to the controller in a second. A query takes
+/// 4 ms, so a pause of 3 ms stays within this limit.
 const QUERIES_MAX: u64 = 150;
 
 /// Goal: a clerk of the controller pauses while no server leads.
@@ -48,7 +49,8 @@ pub(crate) fn vain_attempts(lab: &Lab) {
     cluster.group(B).connect_all();
     client = waiting.finish(Duration::from_secs(10));
 
-    // A source group may push, or a destination may pull. So group B has no leader once in each role.
+    // Either the source or the destination may make the calls of a move. So group B lacks a leader
+    // once as the destination, and once as the source.
     for receiver in [B, A] {
         cluster.tell(format!("group {B} has no leader"));
         restart_without_leader(cluster.group(B));

@@ -73,7 +73,8 @@ fn sweep(lab: &Lab, setup: ShardedSetup, victim: Victim, crash: Crash) {
         crashing.iter().for_each(|server| group.crash(*server));
         cluster.mend();
         if !arrives {
-            // The other group may go on to this configuration, and must still answer for the move.
+            // The other group may adopt this next configuration, and must still answer the calls of
+            // the earlier move.
             cluster.configure([receiver; SHARD_COUNT]);
         }
         cluster.sleep_ms(1000);
@@ -88,12 +89,13 @@ fn sweep(lab: &Lab, setup: ShardedSetup, victim: Victim, crash: Crash) {
     }
 }
 
-/// Gives all shards to `receiver`, and lets this many messages of the move pass. The hold has the
-/// next ones. Calls to followers are not held, because most designs ignore them.
+/// Gives all shards to `receiver`, and lets `step` messages of the move pass. Returns the hold that
+/// has the next ones. Calls to followers are not held, because most designs ignore them.
 fn move_up_to_step(cluster: &ShardedCluster, receiver: GroupId, step: usize) -> Hold {
     const TIMEOUT: Duration = Duration::from_millis(400);
     let leaders = [A, B].map(|id| (id, cluster.group(id).leader()));
-    // The followers then learn of an entry or of a commit clearly later than the other group does.
+    // Slow links within each group make its followers learn of an entry or of a commit clearly
+    // later than the other group does.
     [A, B].into_iter().for_each(|id| cluster.slow_down(id, Duration::from_millis(20)));
     let hold = cluster.hold_between(move |it| leaders.contains(&(it.called, it.server)));
     cluster.configure([receiver; SHARD_COUNT]);
@@ -107,8 +109,8 @@ fn move_up_to_step(cluster: &ShardedCluster, receiver: GroupId, step: usize) -> 
     hold
 }
 
-/// No client does anything for a while. Then the source group crashes, and the destination must
-/// serve alone.
+/// Checks that the move finishes without any client: after a pause the source group crashes, and
+/// the destination must serve alone.
 fn check_move_finishes(cluster: &ShardedCluster, giver: GroupId, receiver: GroupId) {
     for id in [giver, receiver] {
         cluster.group(id).leader();

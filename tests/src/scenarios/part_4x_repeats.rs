@@ -98,7 +98,8 @@ pub(crate) fn two_partners(lab: &Lab) {
 
 /// Starts an append to shard 0 that `owner` applies, but whose replies are lost.
 fn append_without_reply(cluster: &ShardedCluster, owner: GroupId) -> Background {
-    // The client writes at both groups, so each has an older number of it.
+    // The client first writes at both groups, so each request table has an older request number of
+    // this client.
     let mut client = cluster.client();
     for key in [KEYS[1], KEYS[9], KEYS[0]] {
         cluster.append(&mut client, key);
@@ -128,9 +129,9 @@ pub(crate) fn retry_at_new_owner(lab: &Lab) {
     }
 }
 
-/// Goal: an old request table does not replace newer numbers.
-/// Method: a write at B loses its reply. Then B gets another shard from A, which knows an older
-/// number of that client.
+/// Goal: an old request table does not replace newer request numbers.
+/// Method: a write at B loses its reply. Then B gets another shard from A, whose table has an older
+/// request number of that client.
 pub(crate) fn older_table_arrives(lab: &Lab) {
     let (cluster, _) = begin(lab, ShardedSetup::TWO, &[A, B]);
     cluster.move_shard(0, B);
@@ -141,7 +142,7 @@ pub(crate) fn older_table_arrives(lab: &Lab) {
     finish(&cluster, &[append]);
 }
 
-/// Goal: a clerk keeps its number after a refusal.
+/// Goal: a clerk keeps its request number after a refusal.
 /// Method: the reply is lost and the shard moves. The retry reaches the old owner first.
 pub(crate) fn retry_after_refusal(lab: &Lab) {
     let (cluster, _) = begin(lab, ShardedSetup::TWO, &[A, B]);

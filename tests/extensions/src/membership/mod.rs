@@ -1,4 +1,4 @@
-//! The steps and checks for clusters whose voters change. The cluster itself checks each answer of `voters_at`.
+//! The steps and checks for clusters whose voters change. The harness checks each result of `voters_at`.
 //!
 //! * `targets` sets target configurations, and waits until one has settled.
 //! * `probe` finds the real quorums with partitions.

@@ -1,4 +1,5 @@
-//! Finds out with partitions whether the servers count the voters that they name.
+//! Uses partitions to check that the servers' real quorums match the voters that `voters_at`
+//! returns.
 
 use std::time::Duration;
 
@@ -14,11 +15,12 @@ use crate::links::{Cuts, heal};
 use crate::progress::{states, term_max};
 use crate::tenure::Tenure;
 
-/// Servers that believe in their quorum have mostly elected a leader after this time. No test demands that.
+/// Servers that believe that they are a quorum usually elect a leader within this time. No test
+/// requires that.
 pub(crate) const ELECTION_TIME: Duration = Duration::from_secs(2);
 
-/// Separates a bare majority of the voters from everybody else. It must commit, and the rest must not.
-/// All servers must be up and connected.
+/// Separates a bare majority of the voters from all other servers. The majority must commit, and
+/// the rest must not. All servers must be up and connected.
 pub(crate) fn probe(cluster: &Cluster, settled: &Settled, limit: Duration, random: &mut Random) {
     let majority = settled.bare_majority(random);
     let rest = outside_of(cluster, &majority);
@@ -38,7 +40,8 @@ pub(crate) fn restart_all(cluster: &Cluster) {
     cluster.restart_servers(&cluster.everyone());
 }
 
-/// All these `voters` must apply a new command, while each leader gets `target`.
+/// Checks that all these `voters` apply a new command within `limit`. Meanwhile each leader gets
+/// `target`, if there is one.
 pub(crate) fn check_quorum_commits(
     cluster: &Cluster,
     voters: &[usize],
@@ -61,8 +64,8 @@ pub(crate) fn check_quorum_commits(
     }
 }
 
-/// `side` has just been cut off, and no safe change toward `target` makes it a quorum. So it must neither win
-/// a new election nor apply a new command.
+/// Checks that `side` neither wins a new election nor applies a new command. `side` must just have
+/// been cut off, and no safe change toward `target` may make it a quorum.
 pub(crate) fn check_no_quorum(cluster: &Cluster, side: &[usize], target: Option<&ServerSet>) {
     check_no_quorum_for(cluster, side, target, ELECTION_TIME);
 }
@@ -108,12 +111,12 @@ fn check_no_quorum_for(
 /// A server that may count the wrong voters.
 pub(crate) struct Suspect {
     pub(crate) server: usize,
-    /// The voter that it most likely does not count.
+    /// The voter that is most likely missing from this server's configuration.
     pub(crate) may_miss: usize,
 }
 
-/// Cuts `suspect` off with all non-voters, and with as many voters as are still no quorum. If it counts the
-/// voters of an earlier or an overwritten configuration, that side may look like one.
+/// Cuts `suspect` off with all non-voters and up to half of the voters, and checks that this side
+/// is no quorum. It may act as one if `suspect` uses an earlier or an overwritten configuration.
 pub(crate) fn probe_minority(
     cluster: &Cluster,
     settled: &Settled,

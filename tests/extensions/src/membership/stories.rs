@@ -1,4 +1,5 @@
-//! Faults around one change. Each story begins with settled voters, and with all servers up and connected.
+//! Fault schedules around one configuration change. Each begins with settled voters, and with all
+//! servers up and connected.
 
 use std::time::Duration;
 
@@ -13,7 +14,8 @@ use super::probe::{ELECTION_TIME, check_no_quorum, check_quorum_commits};
 use super::targets::{Operator, Settled, settle_target};
 use crate::links::{Cuts, TWO_TIMEOUTS, heal};
 
-/// A change on ordinary links takes less time, and a leader hardly misses its quorum in it.
+/// Long enough for a change on ordinary links, but usually too short for a leader to notice that it
+/// has lost its quorum.
 pub(crate) const STEP_TIME: Duration = Duration::from_millis(400);
 
 pub(crate) fn crash_all(cluster: &Cluster, which: &[usize]) {
@@ -23,7 +25,8 @@ pub(crate) fn crash_all(cluster: &Cluster, which: &[usize]) {
     which.iter().for_each(|server| cluster.crash(*server));
 }
 
-/// `side` is cut off, and its leader gets `target`. If no design could commit there, this one must not.
+/// Cuts `side` off, and gives `target` to its leader. If no correct design could commit there,
+/// checks that the submission does not.
 pub(crate) fn isolate_with_target(
     cluster: &Cluster,
     settled: &Settled,
@@ -39,8 +42,8 @@ pub(crate) fn isolate_with_target(
     }
 }
 
-/// Only a bare majority stays up, and the target adds `spare`, which is cut off. Commands must still
-/// commit. Returns that majority.
+/// Crashes all voters but a bare majority, and sets a target that adds `spare`, a non-voter that is
+/// cut off. Commands must still commit. Returns that majority.
 pub(crate) fn add_absent_spare(
     cluster: &Cluster,
     settled: &Settled,
@@ -52,7 +55,8 @@ pub(crate) fn add_absent_spare(
     let mut majority = [vec![leader], settled.followers()].concat();
     let down = majority.split_off(Quorum::of(majority.len()).size());
     Cuts::split(cluster, &[spare]);
-    // A design may keep its non-voters up to date. The next leader has never heard this one.
+    // A design may keep its non-voters up to date. After this restart, the next leader has never
+    // heard from `spare`.
     cluster.describe_phase(&format!("server {leader} restarts"));
     cluster.restart(leader);
     crash_all(cluster, &down);
@@ -79,16 +83,17 @@ pub(crate) fn undo_step(cluster: &Cluster, settled: &Settled, limit: Duration) {
     heal(cluster);
     check_quorum_commits(cluster, &Vec::from_iter(settled.voters.clone()), None, limit);
 
-    // Now it is likely to lead again.
+    // The former leader is now likely to lead again, and must not resume its old target.
     Cuts::all_but_links_of(cluster, leader);
     cluster.wait_until(TWO_TIMEOUTS, 100, || cluster.leader_now(&[leader]).is_some());
     Operator::new(cluster, &[leader], None).work_for(STEP_TIME);
 }
 
-/// Two leaders of four voters each make a change that the other does not hear of. They add one of the
-/// `spares` each, or else remove a voter. The second leader gets `head_start` messages before it is cut off.
+/// With four voters, two leaders each make a change that the other does not hear of. Each adds one
+/// of the `spares`, or else removes a voter. After the second leader has won, `head_start` more
+/// messages arrive before it is cut off.
 ///
-/// Only safety counts: the cluster compares the applied entries.
+/// Only safety is checked: the harness compares the applied entries.
 pub(crate) fn fork_steps(
     cluster: &Cluster,
     settled: &Settled,
@@ -133,7 +138,8 @@ fn hold_among(cluster: &Cluster, servers: Vec<usize>) -> Hold {
     })
 }
 
-/// Releases one message after the other until a server has won, and then `more`. Returns the winner.
+/// Releases the held messages one by one until a server has won, and then `more` further messages.
+/// Returns the winner, or `None` if time runs out.
 pub(crate) fn step_through(
     cluster: &Cluster,
     election: &Hold,

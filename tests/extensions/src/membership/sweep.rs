@@ -1,4 +1,5 @@
-//! Stops a change after any number of its messages, so that a fault can hit that moment in any design.
+//! Stops a configuration change after a chosen number of messages, so that a fault can hit any
+//! moment of the change, in any design.
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
@@ -13,7 +14,7 @@ use labrt_host::{Clock, clock};
 
 use super::targets::Operator;
 
-/// The fault comes after this time at the latest.
+/// `Stopped::after` returns after this time at the latest.
 const WAIT_MAX: Duration = Duration::from_secs(3);
 
 /// A change whose further messages are held.
@@ -55,12 +56,13 @@ impl Stopped {
     }
 }
 
-/// Runs `story` with its fault after the whole change, before its first message, and at up to `between` moments
-/// that the seed spreads evenly. `story` gets the count for [`Stopped::after`], and returns that of [`Stopped::resume`].
+/// Runs `story` several times: with its fault after the whole change, before the first message, and
+/// at up to `between` random moments, spread evenly. `story` takes the count for
+/// [`Stopped::after`], and returns the result of [`Stopped::resume`].
 pub(crate) fn sweep(cluster: &Cluster, between: usize, mut story: impl FnMut(usize) -> usize) {
     let length = story(usize::MAX);
     story(0);
-    // Time is not free under the real clock.
+    // Under the real clock each round costs real time, so there is only one.
     let rounds = if clock() == Some(Clock::Virtual) { between } else { 1 }.min(length);
     for round in 0..rounds {
         story(1 + cluster.random(round * length / rounds..(round + 1) * length / rounds));

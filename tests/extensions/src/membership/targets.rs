@@ -1,4 +1,7 @@
 //! Gives target configurations to leaders while commands flow, and waits until one has settled.
+//!
+//! A *target* is the set of voters that the test passes to `change_voters`. It has *settled* when
+//! `voters_at` returns only that set, and all its servers have applied a later command.
 
 use std::time::Duration;
 
@@ -14,13 +17,15 @@ use rand::seq::SliceRandom;
 use crate::progress::states;
 use crate::tenure::Tenure;
 
-/// A leader gets its target again after this time, so it may make one change for each call.
+/// The pause between two calls of `change_voters`. The test repeats the call, so a design may make
+/// only one change for each.
 const CALL_GAP_MS: u64 = 20;
 const COMMAND_GAP: Duration = Duration::from_millis(100);
 const BURST_MAX: u32 = 10;
 
-/// Voters that must stay until the next target. Each of them knows that, whenever a change takes effect in its
-/// design.
+/// A settled configuration and its leader. The voters must not change until the next target. Each
+/// voter already uses this configuration, whether changes take effect when appended or when
+/// applied.
 pub(crate) struct Settled {
     pub(crate) voters: ServerSet,
     pub(crate) tenure: Tenure,
@@ -38,6 +43,7 @@ impl Settled {
         majority
     }
 
+    /// The non-voters.
     pub(crate) fn spares(&self, cluster: &Cluster) -> Vec<usize> {
         outside_of(cluster, &Vec::from_iter(self.voters.clone()))
     }
@@ -75,6 +81,7 @@ impl Accepted {
         })
     }
 
+    /// The servers that have applied this command.
     pub(crate) fn delivered_by(&self, cluster: &Cluster) -> ServerSet {
         let committed = cluster.committed(self.index);
         if committed.command.as_ref() == Some(&self.command) {
@@ -85,17 +92,19 @@ impl Accepted {
     }
 }
 
-/// Gives commands, and perhaps a target, to each of some servers that claims to lead.
+/// Acts as the cluster's operator: gives commands, and perhaps a target, to each server of `side`
+/// that claims to lead.
 pub(crate) struct Operator<'a> {
     cluster: &'a Cluster,
     side: Vec<usize>,
     target: Option<ServerSet>,
-    /// The servers that claimed to lead at the last look, the latest term last.
+    /// The servers that claimed to lead at the last poll, sorted by term.
     pub(crate) leaders: Vec<Tenure>,
-    /// The last answer to the target.
+    /// The last result of `change_voters`, and the leader that returned it.
     answer: Option<(Tenure, Result<(), Declined>)>,
     pub(crate) commands: Vec<Accepted>,
-    /// Commands come in growing bursts. One design needs many for a new snapshot, and another needs a pause.
+    /// The size of the next burst of commands. Bursts and pauses grow, because one design needs
+    /// many commands for a new snapshot, and another needs a pause.
     burst: u32,
     burst_due: Duration,
     look_due: Duration,
@@ -138,7 +147,8 @@ impl<'a> Operator<'a> {
         }
     }
 
-    /// Calls until `is_done`, at most for `limit`. Returns whether it is done.
+    /// Keeps making calls until `is_done` returns true, at most for `limit`. Returns whether it
+    /// did.
     pub(crate) fn work_until(
         &mut self,
         limit: Duration,
@@ -162,13 +172,15 @@ impl<'a> Operator<'a> {
     }
 }
 
-/// Gives `target` to the leader until it has settled. `limit` is the time for an agreement, and each server that
-/// joins or leaves adds as much. No other thread may set targets.
+/// Gives `target` to the leader until the target has settled, or fails the test. `limit` is the
+/// time limit for an agreement, and each server that joins or leaves adds as much. No other thread
+/// may set targets.
 pub(crate) fn settle_target(cluster: &Cluster, target: &ServerSet, limit: Duration) -> Settled {
     cluster.describe_phase(&format!("the cluster must reach the target configuration {target:?}"));
     let limit = limit * (1 + (&members(&cluster.voters()) ^ target).len() as u32);
     let alone = Voters::from(target.clone());
-    // A change toward an earlier target may still be in the log, but not behind this command.
+    // `proof` is a command that the leader accepts after `target` was reached. A change toward an
+    // earlier target may still be in the log, but not after this command.
     let mut proof: Option<Accepted> = None;
     let mut operator = Operator::new(cluster, &cluster.everyone(), Some(target));
     let is_settled = operator.work_until(limit, |operator| {
@@ -194,6 +206,7 @@ pub(crate) fn settle_target(cluster: &Cluster, target: &ServerSet, limit: Durati
     }
 }
 
+/// Fails the test if the leader's `answer` shows that `change_voters` is not implemented.
 fn check_written(cluster: &Cluster, tenure: Tenure, answer: Result<(), Declined>) {
     if answer == Err(Declined::Unsupported) && tenure.holds(cluster) {
         let expected = format!("leader {} to change the voters", tenure.leader);

@@ -1,4 +1,5 @@
-//! The calls of a round. None waits for its result.
+//! Begins the writes, reads, transfers and configuration changes of a round, without waiting for
+//! their results.
 
 use std::time::Duration;
 
@@ -62,7 +63,8 @@ impl<'a> Calls<'a> {
         self.cluster.transfer_leadership(from, to);
     }
 
-    /// The target adds or removes `peer`, or `server` itself, or both.
+    /// Gives `server` a target configuration that adds or removes `peer`, or `server` itself, or
+    /// both.
     fn change(&mut self, server: usize, peer: usize, random: &mut Random) {
         let changed = match random.random_range(0..10) {
             0..6 => ServerSet::from([peer]),
@@ -87,7 +89,7 @@ impl<'a> Calls<'a> {
         }
     }
 
-    /// Each read must return in time.
+    /// Checks that each read returns in time.
     pub(super) fn finish(self) {
         self.reads.into_iter().for_each(|reads| reads.finish(self.cluster));
     }

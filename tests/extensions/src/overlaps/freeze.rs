@@ -1,7 +1,8 @@
-//! Stops the work of a leader in a drawn phase, without knowing its messages.
+//! Stops the work of a leader in a random phase, without knowing the format of its messages.
 //!
-//! In any design, a phase ends with a request or a reply. So each link of the leader carries a drawn number
-//! of hops: with 0 the peer hears nothing, with 1 its reply is held, with 2 it misses the outcome, and so on.
+//! In any design, a phase ends with a request or a reply. So each link of the leader delivers a
+//! random number of messages, or *hops*. With 0 the peer gets nothing, with 1 its reply is held,
+//! with 2 it misses the outcome, and so on.
 
 use std::collections::BTreeSet;
 use std::sync::atomic::{AtomicUsize, Ordering};
@@ -36,7 +37,7 @@ impl Freeze {
         Self { leader, hops: cluster.all().map(draw_hops).collect() }
     }
 
-    /// `peer` is behind, so it first needs a round trip to say that.
+    /// Allows `peer` one more round trip, which it needs to tell the leader that its log is behind.
     pub(super) fn allow_repair(&mut self, peer: usize) {
         self.hops[peer] = self.hops[peer].map(|hops| hops + 2);
     }
@@ -46,7 +47,7 @@ impl Freeze {
         self.servers_with(None)
     }
 
-    /// Holds the leader's messages beyond the drawn hops, for the next `window`.
+    /// Holds the leader's messages beyond each link's hops, for the next `window`.
     pub(super) fn begin(&self, cluster: &Cluster, window: Duration) -> Late {
         self.describe(cluster, window);
         let leader = self.leader;

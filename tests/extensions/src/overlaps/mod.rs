@@ -1,11 +1,11 @@
-//! Short rounds in which the features of lab 5 overlap: each phase of one meets each event of another.
+//! Short rounds in which the features of lab 5 overlap: one is interrupted in any phase by another.
 //!
 //! * `calls` begins a write, a read, a transfer or a configuration change.
-//! * `freeze` stops those calls in a drawn phase.
+//! * `freeze` stops those calls in a random phase.
 //! * `round` adds the events, and ends the faults.
-//! * `trial` draws the cluster, and checks it after each round.
+//! * `trial` runs the rounds, and checks the cluster after each.
 //!
-//! A server may decline each call, so a round demands no feature.
+//! A server may decline each call, so a round does not require any feature to be implemented.
 
 mod calls;
 mod freeze;

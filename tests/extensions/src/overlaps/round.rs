@@ -1,4 +1,5 @@
-//! One round: a leader's calls freeze in some phase, and drawn events meet them. Only safety counts here.
+//! One round: the test freezes a leader's calls in some phase, and then injects random events. A
+//! round checks only safety.
 
 use std::time::Duration;
 
@@ -32,7 +33,7 @@ pub(super) struct Round<'a> {
 }
 
 impl<'a> Round<'a> {
-    /// There must be two or more servers, all up and connected.
+    /// Makes the random choices for a round. Needs two or more servers, all up and connected.
     pub(super) fn draw(
         cluster: &'a Cluster,
         settled: &Settled,
@@ -51,12 +52,13 @@ impl<'a> Round<'a> {
         self.calls.peer
     }
 
-    /// Afterwards all servers are up and connected, but some messages may still be held.
+    /// Runs the round. Afterwards all servers are up and connected, but some messages may still be
+    /// held.
     pub(super) fn run(&mut self) {
         self.step(0.3, Self::leave_peer_behind);
         self.step(0.15, Self::delay_applies);
         self.step(1.0, |it, _| it.held = Some(it.freeze.begin(it.cluster, it.moment)));
-        // The next leader's snapshot then ends inside this log, and not beyond it.
+        // A long log at this leader makes the next leader's snapshot end inside it, not beyond it.
         self.step(0.15, |it, _| it.give_commands(it.leader, 2 * it.snapshot_distance()));
         self.step(1.0, Self::call_leader);
         self.step(0.35, Self::call_leader);
@@ -86,7 +88,8 @@ impl<'a> Round<'a> {
         });
     }
 
-    /// The cluster has recovered. The first leader may lead again, with all that it still remembers.
+    /// Ends the round after the cluster has recovered. Sometimes the first leader gets the
+    /// leadership back and a read, which exposes state left over from its earlier term.
     pub(super) fn finish(mut self, settled: &Settled) {
         self.step(0.3, |it, _| {
             it.calls.transfer(settled.tenure.leader, it.leader);
@@ -109,7 +112,8 @@ impl<'a> Round<'a> {
         is_taken
     }
 
-    /// The servers outside `side` may elect a leader and move on. A stale read at `side` would show then.
+    /// Lets the servers outside `side` elect a leader and commit, if they can. A stale read at
+    /// `side` would then show.
     fn replace_leader(&mut self, side: &[usize]) {
         let cluster = self.cluster;
         let others = outside_of(self.cluster, side);
@@ -156,7 +160,8 @@ impl<'a> Round<'a> {
         self.calls.proceed(self.moment / 2);
     }
 
-    /// The calls then find a peer that needs entries or a snapshot, and may have begun a pre-vote.
+    /// Cuts the peer off while the leader commits. The round's calls then find a peer that needs
+    /// entries or a snapshot, and may have begun a pre-vote.
     fn leave_peer_behind(&mut self, random: &mut Random) {
         self.split(&[self.calls.peer]);
         self.outrun_logs(self.leader);
@@ -165,7 +170,8 @@ impl<'a> Round<'a> {
         heal(self.cluster);
     }
 
-    /// In some designs, a configuration takes effect only when it is applied.
+    /// Keeps the service of the leader or the peer busy. In some designs, a configuration takes
+    /// effect only when it is applied.
     fn delay_applies(&mut self, random: &mut Random) {
         let server = pick(random, &[self.leader, self.calls.peer]);
         let time = millis_up_to(random, 1500);
@@ -182,6 +188,7 @@ impl<'a> Round<'a> {
         thread::sleep(self.moment);
     }
 
+    /// A number of commands after which a service has made its next snapshot.
     fn snapshot_distance(&self) -> u64 {
         let drawn = |parameter| self.cluster.drawn(parameter).unwrap_or(0);
         3 + drawn(&SNAPSHOT_INTERVAL) + drawn(&SNAPSHOT_LAG)

@@ -18,16 +18,18 @@ use crate::tenure::Tenure;
 
 const ROUNDS: usize = 10;
 
-/// The first values of the usual parameter, with other weights: most rounds should meet a snapshot.
+/// The first values of `SNAPSHOT_INTERVAL` with other weights, so that most rounds have a snapshot.
 static FREQUENT_SNAPSHOTS: Dimension =
     Dimension { values: &[(0, 15), (10, 20), (3, 50), (1, 15)], ..SNAPSHOT_INTERVAL };
 
-/// Whether this trial consists of rounds. Under the real clock none does, because its phases would not repeat.
+/// Decides with these `odds` whether this trial consists of rounds. Under the real clock no trial
+/// does, because its phases would not be reproducible.
 pub(crate) fn is_drawn(odds: f64) -> bool {
     clock() == Some(Clock::Virtual) && labrt_host::random::stream("overlaps").random_bool(odds)
 }
 
-/// A replaced leader soon steps down, so the others must reach their next snapshot quickly.
+/// Keeps round trips and snapshot intervals short. A replaced leader soon steps down, so the others
+/// must reach their next snapshot quickly.
 pub(crate) fn limit_parameters(lab: &Lab) {
     lab.draw_up_to(&ROUND_TRIP, 2);
     if 0 < lab.draw(&FREQUENT_SNAPSHOTS) {
@@ -35,7 +37,7 @@ pub(crate) fn limit_parameters(lab: &Lab) {
     }
 }
 
-/// After each round, commands and reads must succeed.
+/// Runs rounds without configuration changes. After each, commands and reads must succeed.
 pub(crate) fn run_with_fixed_voters(world: &RaftSubject, seeds: &mut Random) {
     const CALLS: &[Call] = &[Write, Read, Transfer, Transfer];
     let cluster = world.cluster();
@@ -51,7 +53,8 @@ pub(crate) fn run_with_fixed_voters(world: &RaftSubject, seeds: &mut Random) {
     });
 }
 
-/// After each round, a configuration must settle. A partition may then show which voters the servers count.
+/// Runs rounds with configuration changes. After each, a configuration must settle. Often a
+/// partition then checks which voters the servers count.
 pub(crate) fn run_with_changes(world: &RaftSubject, seeds: &mut Random) {
     const CALLS: &[Call] =
         &[Write, Read, Transfer, Transfer, Change, Change, Change, Change, Change, Change];
@@ -87,11 +90,13 @@ fn for_each_round(cluster: &Cluster, seeds: &mut Random, mut run: impl FnMut(&mu
     }
 }
 
-/// Even numbers are frequent: with them, one wrong voter is enough for two disjoint quorums.
+/// Chooses the voters for a round. Even numbers are frequent: with them, one wrong voter is enough
+/// for two disjoint quorums.
 fn draw_voters(cluster: &Cluster, random: &mut Random) -> ServerSet {
     let count = pick(random, &[1, 2, 2, 3, 3, 4, 4, 4, 4, 5]).min(cluster.len());
     let mut order = Vec::from_iter(cluster.everyone().sample(random, cluster.len()).copied());
-    // Each server that joins or leaves costs time, and the leader costs an election.
+    // Prefer the leader and the current voters: each server that joins or leaves costs time, and
+    // removing the leader costs an election.
     let voters = members(&cluster.voters());
     let leader = cluster.leader_now(&order);
     order.sort_by_key(|server| (Some(*server) != leader, !voters.contains(server)));

@@ -24,18 +24,20 @@ use crate::progress::{AGREEMENT_LIMIT, check_majority_commits};
 use crate::tenure::Tenure;
 
 const SECOND: Duration = Duration::from_secs(1);
-/// The stalls and the late replies of a storm are over after this time.
+/// The stalls and the late replies of earlier faults are over after this time.
 const AFTERMATH: Duration = Duration::from_millis(2500);
-/// The longest time of a message on a slow link. A sweep moves its fault on by this time in each round.
+/// The longest delay of a message on a slow link. Scenarios that try a fault at several moments
+/// space them by this time.
 const HOP_MS: u64 = 25;
 
-/// Round trips take up to 50 ms, and messages overtake each other.
+/// The latency of a slow link: round trips take up to 50 ms, and messages overtake each other.
 fn slow_link() -> Delay {
     let hop = Duration::from_millis(HOP_MS);
     Delay::uniform(hop * 3 / 4, hop)
 }
 
-/// Lab 2 tests the calls that take seconds to fail. Here they would only blur the limits.
+/// Starts a cluster in which a call to an unreachable server fails quickly. Lab 2 tests calls that
+/// take seconds to fail; here they would only blur the time limits.
 fn cluster(lab: &Lab, servers: usize) -> Cluster {
     let cluster = lab.cluster(servers, Net::Reliable);
     cluster.network().set_long_delays(false);

@@ -1,4 +1,4 @@
-//! Part 5A: a leader stays while it has a majority, and a majority always gets one.
+//! Part 5A: a leader stays while it has a majority, and a majority always gets a leader.
 
 use lab_harness::messages::Kind;
 use lab_harness::rules::{Act, Breach};
@@ -65,8 +65,8 @@ pub(crate) fn chain(lab: &Lab) {
     cluster.agree(3);
 }
 
-/// A follower wins a pre-vote while the other one restarts, and crashes. Its vote requests arrive when that
-/// one has a leader again.
+/// One follower wins a pre-vote because the other has just restarted, and then crashes. Its vote
+/// requests arrive when the other follower has a leader again, and must not depose that leader.
 fn late_vote_requests(cluster: &Cluster, leader: usize) {
     let [candidate, voter] = cluster.next_servers(leader);
     Cuts::make(cluster, |from, to| ![from, to].contains(&voter));
@@ -86,11 +86,11 @@ fn late_vote_requests(cluster: &Cluster, leader: usize) {
     heal(cluster);
 }
 
-/// Goal: a leader without a majority lets its last followers go, because the others need them.
-/// A follower that reaches a majority only one by one deposes nobody.
+/// Goal: a leader without a majority lets its last followers vote again, because the others need
+/// their votes. A follower that reaches a majority only one server at a time deposes nobody.
 pub(crate) fn hub(lab: &Lab) {
     let cluster = &cluster(lab, 5);
-    // Each server reaches only one follower.
+    // Only the links of one follower, the hub, work.
     let hub = cluster.after(settle(cluster).leader, 1);
     Cuts::make(cluster, |from, to| from != hub && to != hub);
     check_majority_commits(cluster, AGREEMENT_LIMIT);
@@ -107,7 +107,7 @@ pub(crate) fn hub(lab: &Lab) {
     cuts.check_terms_stay(cluster, 2 * TWO_TIMEOUTS);
     heal(cluster);
 
-    // All hear the leader, and it hears nobody.
+    // All followers hear from the leader, but the leader hears from nobody.
     let leader = settle(cluster).leader;
     Cuts::make(cluster, |_, to| to == leader);
     check_majority_commits(cluster, AGREEMENT_LIMIT);
@@ -118,8 +118,8 @@ pub(crate) fn hub(lab: &Lab) {
     cluster.agree(5);
 }
 
-/// Goal: two servers whose terms are far apart elect the one with the newer log. First it has the later
-/// term, and then the earlier one. The one with the older log begins no election.
+/// Goal: two servers whose terms are far apart elect the one with the newer log. That server first
+/// has the later term, and then the earlier one. The server with the older log begins no election.
 pub(crate) fn far_behind(lab: &Lab) {
     let cluster = &cluster(lab, 3);
     let absent = cluster.after(settle(cluster).leader, 1);
@@ -138,7 +138,8 @@ pub(crate) fn far_behind(lab: &Lab) {
     Cuts::around(cluster, &[leader]);
     cluster.start_many(leader, 1);
     cluster.wait_until(TWO_TIMEOUTS, 20, || term + 3 <= term_max(cluster, &others));
-    // Otherwise its heartbeats could tell it the term.
+    // Without a restart, the old leader could learn the new term from the replies to its
+    // heartbeats.
     cluster.describe_phase(&format!("server {leader} restarts"));
     cluster.restart(leader);
     drop(lost);
@@ -147,7 +148,8 @@ pub(crate) fn far_behind(lab: &Lab) {
     cluster.agree(3);
 }
 
-/// Two servers have no leader, and only the requests of the one with the older log arrive.
+/// Checks that a server with an older log begins no elections. Two servers have no leader, and only
+/// the requests of that server arrive.
 fn old_log_asks_alone(cluster: &Cluster) {
     let leader = settle(cluster).leader;
     let [behind, ahead] = cluster.next_servers(leader);

@@ -38,8 +38,9 @@ pub(crate) fn hand_over(lab: &Lab) {
     cluster.agree(5);
 }
 
-/// Goal: the others go on if the target is cut off, before or at any moment of the transfer. They also go
-/// on if the target hears of it much later, and after a call that makes no sense.
+/// Goal: the other servers keep committing if the target is cut off, before or at any moment of the
+/// transfer. They also do if the target hears of the transfer much later, and after a senseless
+/// call.
 pub(crate) fn lost_target(lab: &Lab) {
     let cluster = &slow_cluster(lab, 3);
     let random = &mut generator(lab);
@@ -77,7 +78,8 @@ fn ask_for_transfer(cluster: &Cluster, server: usize, target: usize) {
     cluster.transfer_leadership(server, target);
 }
 
-/// Goal: the first reads of a new leader cover what the last one has committed, and need no new command.
+/// Goal: the first reads of a new leader cover all entries that the previous leader has committed,
+/// and need no new command.
 pub(crate) fn first_read(lab: &Lab) {
     let cluster = &slow_cluster(lab, 3);
     check_reads_finish(cluster, AGREEMENT_LIMIT);
@@ -124,7 +126,7 @@ pub(crate) fn deposed_reader(lab: &Lab) {
     let cluster = &cluster(lab, 5);
     let random = &mut generator(lab);
     check_reads_finish(cluster, AGREEMENT_LIMIT);
-    // The second transfer succeeds when its leader has given it up.
+    // The late transfer succeeds only after its leader has given up on it.
     let [soon, late] = [SECOND / 8, 3 * SECOND].map(Way::Transfer);
     for way in [
         Way::LateReplies,
@@ -168,7 +170,7 @@ pub(crate) fn cheap_reads(lab: &Lab) {
     heal(cluster);
     cluster.agree(3);
 
-    // A Raft that cannot commit alone has already lost `2R::single_server`.
+    // A Raft that cannot commit alone already fails `2R::single_server`, so it skips this check.
     let single = &lab.cluster(1, Net::Reliable);
     let started = single.wait_for(TWO_TIMEOUTS, 50, || single.start(0, &single.random_command()));
     if started.is_some_and(|it| single.applies_within(0, it.index, SECOND)) {

@@ -1,4 +1,7 @@
-//! Part 5C: changes of the voters. Each scenario ends with a probe.
+//! Part 5C: changes of the voters.
+//!
+//! A *target* is the set of voters that the test asks for. Each scenario ends with a *probe*: a
+//! partition that checks which servers really form a quorum.
 
 use lab_harness::cluster::Interval;
 use lab_harness::messages::Envelope;
@@ -12,7 +15,7 @@ use crate::membership::stories::{add_absent_spare, fork_steps, isolate_with_targ
 use crate::membership::sweep::{Stopped, sweep};
 use crate::membership::targets::{Operator, Settled, settle_target};
 
-/// The first `initial_voters` of the `servers` vote.
+/// Starts a cluster of `servers` servers, of which the first `initial_voters` are voters.
 fn found(lab: &Lab, initial_voters: usize, servers: usize, snapshots: Option<Interval>) -> Cluster {
     lab.lift_time_limits();
     let cluster = lab.cluster_with_voters(servers, (0..initial_voters).collect(), snapshots);
@@ -72,7 +75,7 @@ pub(crate) fn replace_all(lab: &Lab) {
     reach_and_probe(lab, cluster, settled.voters);
 }
 
-/// Goal: the leader of three or of two voters gets out, at whichever moment it restarts.
+/// Goal: the leader of three or of two voters can be removed, at whichever moment it restarts.
 pub(crate) fn remove_leader(lab: &Lab) {
     let cluster = &found(lab, 3, 3, None);
     for size in [3, 2] {
@@ -122,7 +125,8 @@ pub(crate) fn two_changes(lab: &Lab) {
     reach_and_probe(lab, cluster, 0..5);
 }
 
-/// Goal: a configuration change ends with its entry, and a target with its leadership.
+/// Goal: a server forgets a configuration change when its entry is overwritten, and a target when
+/// its leadership ends.
 pub(crate) fn undone_change(lab: &Lab) {
     let cluster = &found(lab, 4, 4, None);
     undo_step(cluster, &reach(cluster, 0..4), AGREEMENT_LIMIT);
@@ -130,8 +134,9 @@ pub(crate) fn undone_change(lab: &Lab) {
     reach_and_probe(lab, cluster, 0..3);
 }
 
-/// Goal: a change survives a restart of all at any moment. If the leader crashes, the others go on, even if they
-/// need the vote of a learner that has not heard that it was added.
+/// Goal: a change survives a restart of all servers at any moment. If the leader crashes, the
+/// others keep committing, even if they need the vote of a learner that has not heard that it was
+/// added.
 pub(crate) fn interrupted_change(lab: &Lab) {
     const SPARE: usize = 3;
     let cluster = &found(lab, 3, 4, None);
@@ -161,7 +166,8 @@ pub(crate) fn interrupted_change(lab: &Lab) {
     reach_and_probe(lab, cluster, 0..4);
 }
 
-/// Goal: a snapshot from any moment of a change brings its own voters, to a follower and through a restart.
+/// Goal: a snapshot from any moment of a change carries the voters at its index, both to a follower
+/// and through a restart.
 pub(crate) fn voters_in_snapshot(lab: &Lab) {
     let cluster = &found(lab, 3, 5, Some(Interval { entries: 1, only: None }));
     let target = &ServerSet::from_iter(0..5);
@@ -178,8 +184,8 @@ pub(crate) fn voters_in_snapshot(lab: &Lab) {
         passed_count
     });
 
-    // A restart would hide it if the follower saves the voters of the snapshot, but still counts the initial
-    // voters.
+    // A follower may save the voters of a snapshot, but still count the initial voters. A restart
+    // would hide that bug, so this part has none.
     let followers = reach(cluster, 0..3).followers();
     Cuts::split(cluster, &followers[..1]);
     Stopped::after(cluster, target, usize::MAX, |_| true).resume();

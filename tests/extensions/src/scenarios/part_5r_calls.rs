@@ -68,13 +68,14 @@ pub(super) fn start_reads(cluster: &Cluster, mut random: Random) -> Readers {
     Readers::start(cluster, cluster.everyone(), pause, 50)
 }
 
-/// Each failed transfer stops the commands for a while, so there are only a few.
+/// Starts a few transfers in the background, at random moments. There are only a few, because each
+/// failed transfer blocks commands for a while.
 pub(super) fn start_transfers(cluster: &Cluster, mut random: Random) -> Repeating {
     const OCCASIONS: &[Occasion] = &[Occasion::NewLeader, Occasion::NewEntry, Occasion::Commit];
     cluster.describe_phase("a few transfers to any server begin");
     let cluster = cluster.clone();
     let mut has_waited = false;
-    // A step ends with its wait, so no call comes after the phase.
+    // Each step makes its call first and waits last, so no call comes after the phase has ended.
     Repeating::start(5, move || {
         let [any, target] = [(); 2].map(|()| random.random_range(cluster.all()));
         let leader = cluster.leader_now(&cluster.everyone()).unwrap_or(any);
@@ -88,7 +89,8 @@ pub(super) fn start_transfers(cluster: &Cluster, mut random: Random) -> Repeatin
     })
 }
 
-/// Faults alone seldom leave two leaders at once, and they excuse each failed transfer.
+/// Runs a phase that deposes a reading leader, delays a transfer, or requires transfers to succeed.
+/// Random faults seldom leave two leaders at once, and any transfer may fail under them.
 fn own_phase(world: &RaftSubject, random: &mut Random) {
     let cluster = world.cluster();
     match random.random_range(0..8) {

@@ -1,6 +1,7 @@
 //! Part 5R: configuration changes under faults and extreme parameters.
 //!
-//! The shared phases wait for a majority of all servers, so this test has its own.
+//! The phases of the other randomized tests wait for a majority of all servers. Here the voters
+//! change, so this test has its own phases.
 
 use lab_harness::cluster::{Dimension, Flag};
 use lab_harness::random::wide::dimensions::{BATCH, FAULT_TIME, SIZE, UNEVEN_SNAPSHOTS};
@@ -25,14 +26,16 @@ use crate::reads::read_at_rivals;
 
 const OVERLAP_ODDS: f64 = 0.35;
 
-/// Voters and non-voters together, so large clusters are more likely than in the other tests.
+/// The number of servers. It counts voters and non-voters, so large clusters are more likely than
+/// in the other tests.
 static SERVERS: Dimension = Dimension {
     name: "servers",
     values: &[(3, 17), (4, 20), (5, 29), (2, 2), (6, 14), (7, 18)],
     words: |count| format!("{count} servers"),
 };
 
-/// Its first values with other weights. Four voters and a learner are enough for the overlaps.
+/// The first values of `SERVERS` with other weights. Four voters and a learner are enough for the
+/// rounds of `overlaps`.
 static FEW_SERVERS: Dimension = Dimension { values: &[(3, 10), (4, 45), (5, 45)], ..SERVERS };
 
 /// Goal: no fault at any moment of any change forks the log, or keeps the next target configuration
@@ -124,7 +127,8 @@ fn run_phase(world: &mut RaftSubject, settled: &Settled, random: &mut Random) {
     }
 }
 
-/// The leader keeps some non-voters and fewer than half of its followers, and gets a target.
+/// Cuts the leader off with some non-voters and fewer than half of its followers, and gives it a
+/// target.
 fn isolate_leader(cluster: &Cluster, settled: &Settled, random: &mut Random) {
     let followers = settled.followers();
     let count = random.random_range(0..followers.len().div_ceil(2).max(1));
@@ -191,7 +195,8 @@ fn interrupt_changes(cluster: &Cluster, seeds: &mut Random) {
     }
 }
 
-/// The faults of the other randomized tests, while targets and perhaps transfers come.
+/// Injects the faults of the other randomized tests, while leaders get targets and perhaps
+/// transfers.
 fn storm(world: &mut RaftSubject, random: &mut Random) {
     const TARGETS_MAX: usize = 8;
     let cluster = world.cluster().clone();
@@ -214,7 +219,8 @@ fn storm(world: &mut RaftSubject, random: &mut Random) {
     targets.join().expect("a failure ends the run");
 }
 
-/// All but a bare majority are away for a long time, and miss a batch and a change.
+/// Crashes or cuts off all servers but a bare majority for a long time. They miss a batch of
+/// commands and a configuration change.
 fn lose_minority(world: &mut RaftSubject, settled: &Settled, random: &mut Random) {
     let cluster = &world.cluster().clone();
     let majority = settled.bare_majority(random);
@@ -239,12 +245,13 @@ fn subset(count: usize, size: usize, random: &mut Random) -> ServerSet {
     Vec::from_iter(0..count).sample(random, size).copied().collect()
 }
 
-/// Each size is as likely as any other.
+/// A random non-empty subset of the `count` servers. Each size is as likely as any other.
 fn any_subset(count: usize, random: &mut Random) -> ServerSet {
     subset(count, random.random_range(1..=count), random)
 }
 
-/// Any servers, or the present voters with one server more or less. Often that is the leader.
+/// A random target: any set of servers, or the current voters with one server added or removed.
+/// That server is often the leader.
 fn draw_target(cluster: &Cluster, random: &mut Random) -> ServerSet {
     let any = random.random_range(cluster.all());
     let leader = cluster.leader_now(&cluster.everyone()).unwrap_or(any);
@@ -253,7 +260,8 @@ fn draw_target(cluster: &Cluster, random: &mut Random) -> ServerSet {
     if random.random_bool(0.5) && !near.is_empty() { near } else { far }
 }
 
-/// The most dangerous target configuration for one side of a partition is that side itself.
+/// A random target for one `side` of a partition. It is often that side itself, which is the most
+/// dangerous choice.
 pub(super) fn draw_target_for(cluster: &Cluster, side: &[usize], random: &mut Random) -> ServerSet {
     if random.random_bool(0.6) {
         side.iter().copied().collect()

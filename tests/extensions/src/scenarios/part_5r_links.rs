@@ -12,7 +12,8 @@ use rand::seq::SliceRandom;
 use super::*;
 use crate::messages::{Late, hold_next, lose_requests, lose_vote_requests};
 
-/// On slower links, a design with short timeouts may lose its leader now and then.
+/// The test requires a stable leader only up to this round-trip time. On slower links, a design
+/// with short timeouts may lose its leader now and then.
 const ORDINARY_ROUND_TRIP_MAX: Duration = Duration::from_millis(50);
 
 /// Goal: a majority whose links work commits, whatever the other links do. A leader in that majority
@@ -77,7 +78,8 @@ fn spend_terms(cluster: &Cluster, random: &mut Random) {
     late.release();
 }
 
-/// The next cuts follow at once, so the new majority may need the servers that were left out before.
+/// Cuts random links outside a random majority, and checks that a majority commits. The new cuts
+/// replace the old ones at once, so the majority may need servers that were cut off before.
 fn leave_any_majority(world: &RaftSubject, random: &mut Random) {
     let cluster = world.cluster();
     heal(cluster);
@@ -100,7 +102,8 @@ fn leave_any_majority(world: &RaftSubject, random: &mut Random) {
     }
 }
 
-/// All servers follow one leader. It must stay when old messages arrive, and when it loses a minority.
+/// Waits until all servers follow one leader. Checks that it stays when old messages arrive, and
+/// when it loses a minority.
 fn leave_leader_a_majority(world: &RaftSubject, random: &mut Random) {
     let cluster = world.cluster();
     let late_replies = if random.random_bool(0.5) {
@@ -150,7 +153,8 @@ fn interrupt_election(cluster: &Cluster, random: &mut Random) -> Late {
     late
 }
 
-/// The replies of one phase of an election arrive during a later phase. Returns the replies of the phases in between.
+/// Delivers the replies of one phase of an election during a later phase. Returns the replies of
+/// the phases in between, which are still held.
 fn overlap_elections(cluster: &Cluster, random: &mut Random) -> Late {
     let (kind, requests) = pick(
         random,
@@ -189,7 +193,7 @@ fn hold_election_replies(cluster: &Cluster, millis: u64) -> Late {
     late
 }
 
-/// Cuts any links but those within `majority`.
+/// Cuts random links, but none within `majority`.
 fn cut_outside_of(cluster: &Cluster, majority: &[usize], random: &mut Random) -> Cuts {
     let odds = pick(random, &[0.3, 0.6, 0.8, 1.0]);
     let is_mutual = random.random_bool(0.4);

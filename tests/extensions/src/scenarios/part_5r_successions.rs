@@ -16,13 +16,13 @@ use crate::membership::probe::ELECTION_TIME;
 use crate::membership::stories::{STEP_TIME, describe_target, step_through};
 use crate::membership::targets::{Operator, Settled, outside_of};
 
-/// Only safety counts: the cluster compares the applied entries.
+/// Runs the phase. Only safety is checked: the harness compares the applied entries.
 pub(super) fn run_succession(cluster: &Cluster, settled: &Settled, random: &mut Random) {
     let mut leader = settled.tenure.leader;
     let mut side = draw_side(cluster, &settled.voters, leader, random);
     Cuts::split(cluster, &side);
     for _ in 0..pick(random, &[1, 2, 2, 3]) {
-        // In the short time, the other side elects nobody who would overwrite the change.
+        // Within `STEP_TIME`, the other side elects no leader that would overwrite the change.
         let time = pick(random, &[STEP_TIME, STEP_TIME, STEP_TIME, ELECTION_TIME]);
         work_on_both_sides(cluster, &side, time, random);
 
@@ -45,7 +45,8 @@ pub(super) fn run_succession(cluster: &Cluster, settled: &Settled, random: &mut 
     work_on_both_sides(cluster, &side, ELECTION_TIME, random);
 }
 
-/// `leader`, most non-voters, and at most half of the `voters`. Only a change can make that a quorum.
+/// Chooses one side of a partition: `leader`, most non-voters, and at most half of the `voters`.
+/// Only a configuration change can make that side a quorum.
 fn draw_side(
     cluster: &Cluster,
     voters: &ServerSet,
@@ -64,7 +65,8 @@ fn draw_side(
     side
 }
 
-/// Each leader gets commands, and mostly a target for its side.
+/// For this `time`, gives commands to the leaders on both sides, and usually a target for their
+/// side.
 fn work_on_both_sides(cluster: &Cluster, side: &[usize], time: Duration, random: &mut Random) {
     let [mut one, mut other] = [side.to_vec(), outside_of(cluster, side)].map(|side| {
         let has_target = !side.is_empty() && random.random_bool(0.8);
@@ -78,7 +80,8 @@ fn work_on_both_sides(cluster: &Cluster, side: &[usize], time: Duration, random:
     });
 }
 
-/// Each leader restarts, or loses its quorum. Only the second way keeps its memory.
+/// Ends each leadership by a restart, or by cutting all links. Only the second way keeps the
+/// leader's volatile state.
 fn end_leaderships(cluster: &Cluster, random: &mut Random) {
     let leaders = || Vec::from_iter(cluster.all().filter(|it| Tenure::of(cluster, *it).is_some()));
     if random.random_bool(0.5) {
