@@ -60,7 +60,7 @@ pub(crate) struct Cli {
     pub(crate) launcher: Launcher,
 }
 
-// The grader sets these. A doc comment would replace the help.
+// The grader sets these options. A doc comment here would replace the command's help text.
 #[derive(Debug, clap::Args)]
 pub(crate) struct Launcher {
     /// The folder `go` of the lab

@@ -2,11 +2,11 @@
 
 use crate::build::Package;
 
-/// The year.
+/// An edition of MIT's course, identified by its year.
 #[derive(Clone, Copy)]
 pub(crate) struct Edition(pub(crate) u32);
 
-/// The labs that the battery cannot run in Go, by their folders.
+/// The labs that the battery cannot run in Go, as pairs of folder and lab name.
 const UNTESTED: [(&str, &str); 5] = [
     ("mr", "mr"),
     ("kvsrv", "kvsrv"),
@@ -16,7 +16,7 @@ const UNTESTED: [(&str, &str); 5] = [
 ];
 
 impl Edition {
-    /// Why the battery cannot test this edition's form of a package.
+    /// Returns the reason if the battery cannot test `package` as this edition defines it.
     pub(crate) fn lacks(self, package: Package) -> Option<&'static str> {
         match (self.0, package) {
             (2024, Package::KvSrv | Package::Lock) => {
@@ -45,7 +45,7 @@ impl Edition {
         }
     }
 
-    /// The edition's name for one of our parts, if it has that part.
+    /// Returns the edition's name for one of our parts, or `None` if the edition lacks that part.
     pub(crate) fn name_of(self, part: &str) -> Option<String> {
         match (self.0, part.split_at_checked(1)?) {
             (_, (_, "X" | "R") | ("4", "C"))
@@ -60,7 +60,7 @@ impl Edition {
         }
     }
 
-    /// For example `2C (your 3C)`.
+    /// Returns our name for `part`, with the edition's name if that differs: `2C (your 3C)`.
     pub(crate) fn both_names(self, part: &str) -> String {
         match self.name_of(part) {
             Some(own) if own != part => format!("{part} (your {own})"),

@@ -14,7 +14,7 @@ pub(crate) const NO_TOOLCHAIN: u8 = 120;
 pub(crate) const MACHINE: u8 = 122;
 pub(crate) const FRAMEWORK_ERROR: u8 = 124;
 
-/// Says what broke, the facts, and what to do.
+/// An error that stops the command. Its text gives the kind of error, the facts and a remedy.
 #[derive(Debug, thiserror::Error)]
 #[error(
     "error[{label}]: {}\nrun     {remedy}\nmeans   there is no verdict; exit code {code}",
@@ -46,14 +46,14 @@ impl Error {
         Self { label: "machine", facts, remedy, code: MACHINE }
     }
 
-    /// The solution may be fine, but the runner cannot handle it.
+    /// An error of the runner itself: the solution may be fine, but the runner cannot handle it.
     pub(crate) fn own(facts: &str) -> Self {
         let facts = format!("the fault is the runner's, and not your solution's\n{facts}");
         let remedy = "go test        instead, and please report this message to the lab".to_owned();
         Self { label: "runner", facts, remedy, code: FRAMEWORK_ERROR }
     }
 
-    /// For `map_err`.
+    /// Returns a closure for `map_err`, which turns an I/O error at `path` into a machine error.
     pub(crate) fn at(path: &Path) -> impl FnOnce(io::Error) -> Self {
         move |error| Self::machine(format!("{}: {error}", path.display()))
     }

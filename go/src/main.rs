@@ -1,12 +1,13 @@
 //! `./grade.sh go`: runs an unchanged Go solution of MIT's lab under the battery.
 //!
 //! 1. `build` compiles a rewritten copy to wasm, with the Go packages next to this crate.
-//! 2. `wasm` runs such a program step by step, and `adapter` makes it a submission.
-//! 3. `fields` finds the paper's fields in its messages.
-//! 4. `run` chooses the tests, and starts this program again for each run.
-//! 5. `report` sorts the failures, and gives them Go's names.
+//! 2. `wasm` runs that program step by step, and `adapter` presents it as a submission.
+//! 3. `fields` finds the fields of the Raft paper in the solution's messages.
+//! 4. `run` chooses the tests, and starts this executable as a worker process for each run.
+//! 5. `report` groups the failures, and replaces the Rust names in them with Go names.
 //!
-//! `command` is on top of these steps. `docs/design/go.md` has the reasons.
+//! `command` drives these steps. The *host* is this program, and the *guest* is the Go code inside
+//! wasm. `docs/design/go.md` explains the design.
 
 mod adapter;
 mod build;

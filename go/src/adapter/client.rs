@@ -14,7 +14,8 @@ pub(crate) struct Client {
     number: i64,
 }
 
-/// All clients of a run share a process, as in MIT's tests. Many take their IDs from a global counter.
+/// Returns the process that all clients of a run share, as in MIT's tests. Many clerks take their
+/// IDs from a global counter, which would repeat in separate processes.
 fn process_of_clients() -> Arc<Process> {
     static OF_RUN: Mutex<(u64, Weak<Process>)> = Mutex::new((0, Weak::new()));
     let existing = || {
@@ -23,7 +24,7 @@ fn process_of_clients() -> Arc<Process> {
     };
     existing().unwrap_or_else(|| {
         let new = Process::boot(Arc::default());
-        // Another client may have been faster, if an `init` takes a lock.
+        // If a Go `init` function takes a lock, another client may have booted a process meanwhile.
         let process = existing().unwrap_or(new);
         *OF_RUN.lock() = (engine().id, Arc::downgrade(&process));
         process
@@ -35,12 +36,14 @@ impl Client {
         Self::new(constructor, |process| Values::new(&setup.into_numbers(process), []))
     }
 
-    /// The first of the `arguments` is the number of its first handle.
+    /// Creates a client with `constructor`. The first number in `arguments` must be that of the
+    /// client's first handle.
     pub(super) fn new(constructor: Call, arguments: impl FnOnce(&Process) -> Values) -> Self {
-        // A server's clerk of the controller must crash with it.
+        // A clerk that a server makes runs in that server's process, so that both crash together.
         let process = Process::of_caller().unwrap_or_else(process_of_clients);
         let arguments = arguments(&process);
-        // Some clerks take the current microsecond as their ID.
+        // Some clerks take the current microsecond as their ID, so the delay differs between
+        // clients.
         labrt_host::sleep(Duration::from_micros(5 * (1 + arguments.number(0) as u64 % 199)));
         let number = process.call(constructor, arguments).number(0);
         Self { process, number }
@@ -49,7 +52,8 @@ impl Client {
     pub(super) fn call(&self, method: Call, mut arguments: Values) -> Values {
         arguments.numbers.insert(0, self.number);
         let results = self.process.call(method, arguments);
-        // Each call has a new thread here. For a clerk's own mutex, they are all the same goroutine.
+        // Each call runs on a new thread here, but a clerk's own mutex must treat all these threads
+        // as one goroutine.
         self.process.forget_users_of_mutexes();
         results
     }

@@ -1,7 +1,7 @@
-//! Configurations as values for the guest; `guest/lab/shards.go` is the other side.
+//! Encodes shard configurations for the guest; `guest/lab/shards.go` is the other side.
 //!
-//! The numbers are the configuration's own, the owners, the count of groups, and each group's ID and size.
-//! The byte strings are the names of all servers.
+//! The numbers are, in order: the configuration's number, the owner of each shard, the count of
+//! groups, and each group's ID and size. The byte strings are the names of all servers.
 
 use labapi::{Config, Groups};
 

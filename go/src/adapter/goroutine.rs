@@ -1,5 +1,6 @@
-//! Runs a goroutine on a lab thread: each of its requests becomes an operation of that thread. So the seed
-//! decides which goroutine runs, and the lab's reports about threads show Go lines.
+//! Runs a goroutine on a lab thread, which is a thread of the simulator. Each request of the
+//! goroutine becomes an operation of that thread. So the seed decides which goroutine runs, and the
+//! lab's reports about threads show Go lines.
 
 use std::sync::{Arc, LazyLock};
 use std::time::Duration;
@@ -16,23 +17,23 @@ use crate::wasm::protocol::{
     Call, Goroutine, NEW_GOROUTINE, Notification, Request, Step, TIMERS, Values,
 };
 
-/// Go promises only that a sleep or a timer takes at least its time. A loop with a sleep of some
-/// nanoseconds would take hours to simulate.
+/// The shortest sleep, and the shortest time between two runs of the timers. Go allows both to be
+/// late, and a loop that sleeps for nanoseconds would take hours to simulate.
 const TIMER_RESOLUTION: Duration = Duration::from_millis(1);
 /// The pauses of a busy loop grow by this much, up to the maximum.
 const PAUSE_STEP: Duration = Duration::from_micros(200);
 const PAUSE_MAX: Duration = Duration::from_millis(5);
 
-/// The origin of a goroutine that has no line of the solution.
+/// The place that reports show for a goroutine that no line of the solution has started.
 static IN_LIBRARY: LazyLock<SourceLine> =
     LazyLock::new(|| SourceLine { file: "library/go".to_owned(), line: 0 });
 
 /// The host's state of one goroutine.
 #[derive(Default)]
 struct Locals {
-    /// The mutexes that it has locked and not unlocked, each with the line.
+    /// The mutexes that the goroutine has locked and not unlocked, each with the line of the lock.
     held: Vec<(usize, Place)>,
-    /// The pause of a busy loop, which waits for a moment without locks.
+    /// A pause of a busy loop that is postponed until the goroutine holds no lock.
     due_pause: Option<(Place, Duration)>,
 }
 
@@ -50,7 +51,7 @@ impl Process {
         self.run(NEW_GOROUTINE, arguments)
     }
 
-    /// The calling thread is `goroutine` until that ends. Returns its results.
+    /// Runs `goroutine` on the calling thread until the goroutine ends, and returns its results.
     fn run(self: &Arc<Self>, mut goroutine: Goroutine, mut input: Values) -> Values {
         let mut locals = Locals::default();
         let origin = watch::position().expect("only a lab thread runs a goroutine").place;
@@ -74,6 +75,7 @@ impl Process {
         }
     }
 
+    /// Performs the request that has ended `step`, and returns the input for the next step.
     fn serve(&self, place: Place, step: Step, Locals { held, due_pause }: &mut Locals) -> Values {
         let Step { request, goroutine, mut output, .. } = step;
         match request {
@@ -95,7 +97,8 @@ impl Process {
             }
             Request::Send { is_apply } => {
                 point(place);
-                // The service may be busy, even if it is ready this time.
+                // A send on the apply channel counts as a wait (rule L4) even if the service is
+                // ready, because the service may be busy another time.
                 if is_apply {
                     wait::watch_wait(Operation::Send, place);
                 }
@@ -112,7 +115,8 @@ impl Process {
             }
             Request::Unlock(number, operation) => {
                 let was_locked = self.mutex(number).unlock(engine(), operation);
-                // A deferred unlock has the last line of its function, which says nothing.
+                // Report the line of the lock. A deferred unlock would only show the last line of
+                // its function.
                 let own = held.iter().rposition(|(it, _)| *it == number);
                 point(own.map_or(place, |position| held.remove(position).1));
                 if held.is_empty()
@@ -124,7 +128,8 @@ impl Process {
             }
             Request::Spin(count) => {
                 let pause = (PAUSE_STEP * count).min(PAUSE_MAX);
-                // If the last pause is still due, the loop never unlocks.
+                // Postpone the pause while a lock is held. But if the previous pause is still
+                // postponed, the loop never unlocks, so pause now.
                 if held.is_empty() || due_pause.replace((place, pause)).is_some() {
                     guest::spin(place, pause);
                 }
@@ -162,13 +167,15 @@ impl Process {
 
     /// Wakes and starts the threads of the goroutines that the caller's step has woken and started.
     fn pass_on(self: &Arc<Self>, mut notifications: Vec<Notification>) {
-        // Other threads may run at a spawn, and the trail must see each wake-up before its effects.
+        // Spawns come last, because other threads may run at a spawn, and the trail must record
+        // each wake-up before its effects.
         notifications.sort_by_key(|it| it.is_spawn && !it.is_by_timer);
         for notification in notifications {
             let process = self.clone();
             let Notification { goroutine, place, .. } = notification;
             if notification.is_by_timer {
-                // Go runs due timers whenever it switches, but the caller is not their cause.
+                // Go runs due timers at each goroutine switch. The calling thread is not the cause,
+                // so a separate event delivers the notification.
                 event::after(Duration::ZERO, move || process.pass_on_from_timer(notification));
             } else if notification.is_spawn {
                 let body = move || drop(process.run(goroutine, Values::default()));
@@ -197,6 +204,7 @@ impl Process {
         );
     }
 
+    /// Schedules an event for Go's next timer, unless one is scheduled for that moment or earlier.
     fn set_alarm(self: &Arc<Self>, next_timer: Option<u64>) {
         let Some(next_timer) = next_timer else { return };
         let mut alarm = self.alarm.lock();
@@ -210,8 +218,10 @@ impl Process {
         }
     }
 
+    /// Runs Go's timers when the alarm for `due` fires.
     fn ring(self: &Arc<Self>, due: u64) {
-        // An event cannot be cancelled, so an earlier alarm may have replaced this one.
+        // An earlier alarm may have replaced this one. Its event still fires, because events cannot
+        // be cancelled.
         if self.alarm.lock().due.take_if(|set| *set == due).is_none() {
             return;
         }

@@ -1,4 +1,5 @@
-//! The objects of the battery that Go code calls. The guest knows each by its number.
+//! Handles: the objects of the battery that Go code can call. The guest refers to each by its
+//! number.
 
 use std::panic::Location;
 use std::sync::Arc;
@@ -41,7 +42,8 @@ impl Handle {
     }
 }
 
-/// The arguments of a constructor. Each takes those that it needs; see `guest/lab/adapter.go`.
+/// The arguments of a Go constructor. Each constructor uses only those that it needs; see
+/// `guest/lab/adapter.go`.
 #[derive(Default)]
 pub(super) struct Setup {
     pub(super) peers: Vec<ClientEnd>,

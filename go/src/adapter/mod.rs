@@ -1,5 +1,5 @@
-//! Makes a Go program a submission of the battery: each server is an instance, and each goroutine has a
-//! lab thread.
+//! Presents a Go program to the battery as a submission. Each server is a wasm instance, and each
+//! goroutine runs on a lab thread, which is a thread of the simulator.
 
 mod client;
 mod config;

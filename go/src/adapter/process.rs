@@ -1,4 +1,4 @@
-//! The state that the goroutines of one instance share.
+//! A simulated Go process: one wasm instance, and the host's state that its goroutines share.
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, Weak};
@@ -32,16 +32,19 @@ pub(super) struct Process {
     pub(super) alarm: Mutex<Alarm>,
     /// `None` after a crash or a panic.
     instance: Mutex<Option<Instance>>,
-    /// The goroutines that wait in Go's runtime. Their lab threads may not wait yet.
+    /// The goroutines that wait in Go's runtime. The value is `None` until the goroutine's lab
+    /// thread waits too.
     parked: Mutex<BTreeMap<Goroutine, Option<Waiter>>>,
     mutexes: Mutex<BTreeMap<usize, Arc<LockCell>>>,
     unfinished_line: Mutex<Vec<u8>>,
 }
 
-/// The event that runs Go's timers.
+/// The state of the simulator event that runs Go's timers.
 #[derive(Default)]
 pub(super) struct Alarm {
+    /// The moment for which the event is scheduled.
     pub(super) due: Option<u64>,
+    /// The moment at which the timers last ran.
     pub(super) last: u64,
 }
 
@@ -50,7 +53,7 @@ pub(super) fn engine() -> &'static Engine {
 }
 
 impl Process {
-    /// A process on the caller's machine. It lives as long as that machine.
+    /// Creates a process on the caller's machine. The process lives as long as that machine.
     pub(super) fn new(persister: Arc<Persister>) -> Arc<Self> {
         let process = Arc::new(Self {
             machine: Machine::current().expect("the battery calls a submission on a machine"),
@@ -63,7 +66,9 @@ impl Process {
             mutexes: Mutex::default(),
             unfinished_line: Mutex::default(),
         });
-        // The end of a run drops the hook without a call. A handle may have a clerk of this process.
+        // The cleanup is a drop guard, because the end of a run drops the crash hook without
+        // calling it. A handle may hold a clerk of this process, so dropping the handles breaks a
+        // cycle.
         let kept = scopeguard::guard(process.clone(), |process| {
             *process.instance.lock() = None;
             drop(std::mem::take(&mut *process.handles.lock()));
@@ -88,8 +93,8 @@ impl Process {
         first
     }
 
-    /// Runs the guest until its next request. `None` if the process has ended, and with it its machine
-    /// or the run.
+    /// Runs the guest until its next request. Returns `None` if the process has ended, which means
+    /// that its machine has crashed or that the run is over.
     pub(super) fn step(&self, goroutine: Goroutine, input: Values) -> Option<Step> {
         let step = self.instance.lock().as_mut()?.step(goroutine, input, moment());
         if let Some(end) = &step.end {
@@ -106,7 +111,8 @@ impl Process {
 
     fn fail(&self, printed: &str, end: &wasmtime::Error) {
         let Some(traceback) = Traceback::find(printed, &Program::get().spec.description) else {
-            // Go reports all faults of the solution itself, so the blame is the lab's or the machine's.
+            // Go prints a traceback for each error of the solution. Without one, the error is the
+            // lab's or the machine's.
             eprintln!("{printed}{end:#}");
             std::process::exit(crate::error::FRAMEWORK_ERROR.into());
         };
@@ -132,7 +138,8 @@ impl Process {
         }
     }
 
-    /// The next wait of the calling thread, unless Go has woken its `goroutine` already.
+    /// Registers a waiter for the calling thread. Returns `None` if Go has already woken
+    /// `goroutine`.
     pub(super) fn waiter_for(&self, goroutine: Goroutine) -> Option<Waiter> {
         Some(self.parked.lock().get_mut(&goroutine)?.insert(Waiter::new()).clone())
     }

@@ -1,4 +1,5 @@
-//! The one Go program that a worker tests. The battery's constructors have no argument for it.
+//! The one Go program that a worker process tests. It is a global, because the constructors that
+//! the battery calls have no parameter for it.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::PathBuf;
@@ -16,9 +17,11 @@ use crate::build::{Description, Package, Statement};
 use crate::fields::Mapping;
 use crate::wasm::{Compiler, Environment, Instance, Module};
 
-/// With the default, a small heap would be collected all the time.
+/// The settings of Go's garbage collector. With the defaults, it would collect a small heap all the
+/// time.
 const GC_SETTINGS: [&str; 2] = ["GOGC=200", "GOMEMLIMIT=768MiB"];
 
+/// Everything that a worker needs to load and test a package. The command writes it to a JSON file.
 #[derive(Clone, Serialize, Deserialize)]
 pub(crate) struct Spec {
     pub(crate) package: Package,
@@ -31,6 +34,7 @@ pub(crate) struct Spec {
 }
 
 impl Spec {
+    /// The capabilities that the solution lacks. The battery leaves out the steps that need them.
     pub(crate) fn lacks(&self) -> Vec<Capability> {
         let mut lacks = Vec::new();
         if self.description.unwritten.contains_key("2C") {
@@ -39,7 +43,8 @@ impl Spec {
         if !self.has_snapshots {
             lacks.push(Capability::Snapshots);
         }
-        // Most solutions miss one of these, which would end each randomized test before it finds a bug.
+        // MIT's lab 4 does not require these capabilities. Most solutions lack one, which would end
+        // each randomized test before it finds a bug.
         if matches!(self.package, Package::ShardCtrler | Package::ShardKv) {
             lacks.extend([
                 Capability::Duplicates,
@@ -57,7 +62,7 @@ pub(crate) struct Program {
     pub(crate) spec: &'static Spec,
     /// The methods of each service.
     pub(super) services: BTreeMap<&'static str, Vec<&'static str>>,
-    /// Notes about Go, which the battery cannot make.
+    /// Notes for the user about Go's behaviour, which the battery cannot observe.
     pub(crate) notes: Mutex<BTreeSet<String>>,
     module: Module,
     variables: Vec<String>,
@@ -95,8 +100,9 @@ impl Program {
 
     pub(super) fn start(&'static self) -> Instance {
         const SECOND: u64 = 1_000_000_000;
-        // Solutions seed their timeouts from the clock, so a fixed date would repeat its luck in every
-        // run. The offset fills the digits that virtual time leaves at 0.
+        // Solutions seed their timeouts from the clock, so a fixed date would give the same
+        // timeouts in every run. The small offset fills the last digits, which virtual time leaves
+        // at 0.
         let date = labrt_host::random::stream("date")
             .random_range(1_600_000_000 * SECOND..1_900_000_000 * SECOND);
         let mut random = ChaCha8Rng::seed_from_u64(labrt::rand::random());
@@ -130,12 +136,12 @@ impl Program {
         self.statements.get_or_init(|| self.spec.description.statements.iter().map(lines).collect())
     }
 
-    /// The name of a goroutine that this line starts.
+    /// The name for a goroutine that is started at `place`.
     pub(super) fn goroutine_name(&self, place: Place) -> Option<String> {
         self.spec.description.goroutines.get(&place.to_string()).cloned()
     }
 
-    /// The method that a call names as `Service.Method`.
+    /// Looks up the method that a call names as `Service.Method`.
     pub(super) fn method(&self, name: &str) -> MethodName {
         let (service, method) = name.rsplit_once('.').unwrap_or(("", name));
         let known = self

@@ -16,7 +16,8 @@ use crate::wasm::protocol::{Call, Values};
 #[derive(Clone)]
 pub(crate) struct Server {
     process: Arc<Process>,
-    /// The names of its RPC services. The program may have those of other servers too.
+    /// The names of this server's RPC services. The program may also contain those of other kinds
+    /// of servers.
     services: BTreeSet<&'static str>,
 }
 
@@ -34,7 +35,8 @@ impl Server {
         Self { process, services: handlers.bytes.iter().map(service_of).collect() }
     }
 
-    /// Receives from Go's own apply channel, so a `select` or a `close` on it works as usual.
+    /// Returns the messages that the server applies. They come from a real Go channel, so the
+    /// solution's `select` or `close` on it works as usual.
     pub(crate) fn applied(&self) -> impl Iterator<Item = ApplyMsg> + Send + use<> {
         let process = self.process.clone();
         std::iter::from_fn(move || {
@@ -52,7 +54,7 @@ impl Server {
     }
 }
 
-/// Some solutions say -1 for "none".
+/// Converts a negative number to 0, because some solutions use -1 for "none".
 fn unsigned(number: i64) -> u64 {
     u64::try_from(number).unwrap_or(0)
 }

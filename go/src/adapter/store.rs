@@ -20,8 +20,8 @@ pub(super) fn error_of(outcome: PutOutcome) -> &'static str {
     }
 }
 
-/// The store takes one operation at a time, and a lock may have several goroutines. It is `None` while
-/// one of them uses it.
+/// A store that the goroutines of one lock share. The store takes one operation at a time, so the
+/// slot is `None` while a goroutine uses it.
 #[derive(Clone)]
 pub(super) struct SharedStore(Arc<Mutex<Option<Box<dyn VersionedStore>>>>);
 
@@ -30,7 +30,7 @@ impl SharedStore {
         Self(Arc::new(Mutex::new(Some(store))))
     }
 
-    /// A request with a version is a put.
+    /// Performs a put if the request has a version, and a get otherwise.
     pub(super) fn call(&self, mut request: Values) -> Values {
         let mut store = self.take();
         let key = escape(&request.take_bytes(0));
@@ -49,7 +49,8 @@ impl SharedStore {
         answer
     }
 
-    /// It polls, because reports would show a lock or a channel of `labrt` as one of the solution.
+    /// Waits until the store is free, and takes it. This polls, because reports would attribute a
+    /// `labrt` lock or channel to the solution.
     fn take(&self) -> Box<dyn VersionedStore> {
         loop {
             if let Some(store) = self.0.lock().take() {
@@ -60,7 +61,8 @@ impl SharedStore {
     }
 }
 
-/// A lock may use random bytes as its ID, and the store takes only text. Each byte becomes one character.
+/// Converts each byte to one character. A lock may use random bytes as its ID, but the store takes
+/// only text.
 fn escape(bytes: &[u8]) -> String {
     bytes.iter().copied().map(char::from).collect()
 }

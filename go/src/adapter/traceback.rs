@@ -6,7 +6,7 @@ const FRAMES_MAX: usize = 8;
 const MESSAGE_LINES_MAX: usize = 6;
 
 pub(super) struct Traceback<'a> {
-    /// The program's own output before it.
+    /// The program's own output before the traceback.
     pub(super) earlier: &'a str,
     pub(super) message: String,
     /// The calls in the user's files, the innermost first: the function, and `file:line`.
@@ -17,7 +17,8 @@ impl<'a> Traceback<'a> {
     pub(super) fn find(printed: &'a str, description: &Description) -> Option<Self> {
         let starts =
             ["panic: ", "fatal error: "].into_iter().flat_map(|it| printed.match_indices(it));
-        // A second panic is indented, and the program may have left a line unfinished.
+        // Take the last match that begins a line, which skips an indented second panic. If there is
+        // none, the program has left a line unfinished, so take the first match.
         let start = starts.map(|(at, _)| at).max_by_key(|at| {
             let begins_line = *at == 0 || printed[..*at].ends_with('\n');
             (begins_line, if begins_line { *at } else { printed.len() - at })

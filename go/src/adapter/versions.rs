@@ -51,7 +51,8 @@ impl VersionedStore for Client {
     }
 }
 
-/// Fails the run unless `error` is one of the `allowed` ones. In Rust, the types rule that out.
+/// Converts the name of a Go error to an outcome, and fails the run unless that is `allowed`. A
+/// Rust submission needs no such check, because its types rule out other values.
 fn outcome(method: &str, error: &str, allowed: &[PutOutcome]) -> PutOutcome {
     let found = allowed.iter().copied().find(|outcome| error_of(*outcome) == error);
     found.unwrap_or_else(|| {

@@ -1,4 +1,4 @@
-//! Compiles a package of the solution to wasm, and that to machine code.
+//! Compiles a package of the solution to wasm, and the wasm to machine code.
 
 use std::ffi::OsStr;
 use std::fs;
@@ -15,7 +15,7 @@ use super::toolchain::{Toolchain, output};
 use crate::error::Error;
 use crate::wasm::Compiler;
 
-/// Each edit of a solution leaves about 20 MB of machine code.
+/// The number of compiled modules in the cache. Each edit of a solution adds about 20 MB.
 const CACHED_MAX: usize = 12;
 /// A work folder of this age belongs to a command that was killed.
 const ABANDONED: Duration = Duration::from_secs(7 * 24 * 3600);
@@ -26,15 +26,17 @@ pub(crate) struct Builder {
     cache: PathBuf,
 }
 
-/// A package as wasm.
+/// A package that has been compiled to wasm.
 pub(crate) struct Built {
     pub(crate) description: Description,
-    /// Each command has its own, so that an edit and a second command do not disturb a long run.
+    /// The build folder. Each command has its own, so that an edit of the solution and a second
+    /// command do not disturb a long run.
     pub(crate) folder: TempDir,
 }
 
 impl Builder {
-    /// Builds `prepare` from `sources`. Only the user's own Go can read the packages that it compiles.
+    /// Builds the Go program `prepare` from `sources`. This must use the user's own Go, because
+    /// `prepare` reads the packages that this Go compiles, and their format depends on the release.
     pub(crate) fn new(sources: &Path, cache: &Path) -> Result<Self, Error> {
         let mut go = Toolchain::find()?;
         for folder in ["work", "code"].map(|name| cache.join(name)) {
@@ -69,8 +71,8 @@ impl Builder {
         Ok(answer?)
     }
 
-    /// Returns the file with the machine code, and its compiler. That is the optimising one if its code
-    /// is in the cache.
+    /// Returns the file with the machine code, and the compiler that produced it. Cached code of
+    /// the optimising compiler is preferred, even if `wanted` is the baseline compiler.
     pub(crate) fn machine_code(
         &self,
         built: &Built,
@@ -108,7 +110,7 @@ impl Builder {
             aged.sort();
             aged.into_iter()
         };
-        // Another command may remove them first.
+        // Errors are ignored, because another command may remove the same files first.
         for (_, file) in by_age("code").skip(CACHED_MAX) {
             let _ = fs::remove_file(file);
         }

@@ -1,4 +1,5 @@
-//! The answer of `prepare`.
+//! The JSON that the Go program `prepare` prints: a solution's layout, its description, or a
+//! problem.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
@@ -9,13 +10,13 @@ use serde::{Deserialize, Serialize};
 use super::package::Package;
 use crate::error::Error;
 
-/// The places of a solution's packages.
+/// The locations of a solution's packages.
 #[derive(Default, Deserialize)]
 #[serde(default)]
 pub(crate) struct Layout {
-    /// The folders of those that can be tested, by [`Package::name`].
+    /// The folder of each testable package, by [`Package::name`].
     packages: BTreeMap<String, PathBuf>,
-    /// The names of all folders with Go files next to them.
+    /// The names of all folders with Go files in the solution's root.
     pub(crate) folders: Vec<String>,
 }
 
@@ -29,34 +30,35 @@ impl Layout {
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
 #[serde(default)]
 pub(crate) struct Description {
-    /// The folder that has the packages. The paths of files begin there.
+    /// The folder that contains the packages. All file paths are relative to it.
     pub(crate) root: PathBuf,
     /// The year of the course.
     pub(crate) edition: u32,
     pub(crate) has_kill: bool,
     /// Whether Raft has the snapshot interface of 2021 and later.
     pub(crate) has_snapshots: bool,
-    /// The parts that are not written yet, each with the evidence. Part 4B also has the steps `moves`
-    /// and `snapshots`.
+    /// The parts that are not written yet, each with the evidence. The keys `moves` and `snapshots`
+    /// stand for two further steps of part 4B.
     pub(crate) unwritten: BTreeMap<String, String>,
     pub(crate) methods: Vec<Method>,
-    /// The user's own files. Each has the first and last lines of the functions that only lock, call or save.
+    /// The user's own files, each with the line ranges of its wrappers: functions that only lock,
+    /// call, save or log. Reports name a wrapper's caller instead.
     pub(crate) files: BTreeMap<String, Vec<(u32, u32)>>,
     /// The environment variables that the code reads.
     pub(crate) environment: BTreeSet<String>,
-    /// The name of the goroutines that a line starts, by `file:line`.
+    /// The name for the goroutines that each `go` statement starts, by `file:line`.
     pub(crate) goroutines: BTreeMap<String, String>,
-    /// The guest names them by their places in this list.
+    /// The statements of the solution. The guest identifies each by its index in this list.
     pub(crate) statements: Vec<Statement>,
 }
 
-/// The lines of a statement, without the blocks in it.
+/// The lines of a statement, without its nested blocks.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub(crate) struct Statement {
     pub(crate) file: String,
     pub(crate) first: u32,
     pub(crate) last: u32,
-    /// Empty outside a declared function.
+    /// The name of the enclosing function. Empty outside a declared function.
     pub(crate) function: String,
 }
 
@@ -76,17 +78,17 @@ pub(crate) struct Field {
     /// For example `args.Entries.Term`, or `reply.Success`.
     pub(crate) path: String,
     pub(crate) kind: FieldKind,
-    /// The constants that a field of a reply is known to have.
+    /// For a field of a reply, the constants that it may hold according to the source.
     #[serde(default)]
     pub(crate) codes: Vec<Code>,
 }
 
-/// A status code. A literal is its own name.
+/// A status code. The name of a literal is its source text.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct Code {
     pub(crate) name: String,
     pub(crate) value: CodeValue,
-    /// Identifies the conditions and cases that test for it.
+    /// IDs of the conditions and `switch` cases in the source that test for this code.
     #[serde(default)]
     pub(crate) tests: Vec<u64>,
 }
@@ -120,7 +122,7 @@ pub(crate) enum FieldKind {
 }
 
 impl Method {
-    /// The list whose elements have `field`.
+    /// Returns the list field whose elements contain `field`, if there is one.
     pub(crate) fn list_around(&self, field: &Field) -> Option<&Field> {
         let is_around = |it: &&Field| field.path.starts_with(&format!("{}.", it.path));
         self.fields.iter().filter(|it| it.kind == FieldKind::List).find(is_around)
@@ -128,7 +130,7 @@ impl Method {
 }
 
 impl Description {
-    /// The path from `root` of a file in a traceback, if it is one of the user's.
+    /// Converts a path in a traceback to a path from `root`. `None` unless the file is the user's.
     pub(crate) fn own_file<'a>(&self, compiled: &'a str) -> Option<&'a str> {
         compiled.strip_prefix("/course/src/").filter(|file| self.files.contains_key(*file))
     }
@@ -139,6 +141,7 @@ impl Description {
     }
 }
 
+/// An error that `prepare` reports. The variants match the kinds in its calls of `problemf`.
 #[derive(Deserialize)]
 #[serde(tag = "kind", content = "message", rename_all = "snake_case")]
 pub(super) enum Problem {

@@ -1,4 +1,5 @@
-//! From the user's folder to machine code. The Go program in `prepare/` reads and compiles the solution.
+//! Turns the user's folder into machine code. The Go program in `prepare/` reads the solution and
+//! compiles it to wasm.
 
 mod builder;
 mod description;

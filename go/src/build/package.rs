@@ -2,7 +2,8 @@
 
 use serde::{Deserialize, Serialize};
 
-/// Each has a module of its own, so that a broken service does not stop the tests of the others.
+/// A testable package. Each is compiled into its own wasm module, so that a broken service does not
+/// stop the tests of the others.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) enum Package {
     KvSrv,
@@ -10,16 +11,16 @@ pub(crate) enum Package {
     Raft,
     KvRaft,
     ShardCtrler,
-    /// Its module has the controller too.
+    /// This module also contains the shard controller.
     ShardKv,
 }
 
 impl Package {
-    /// In the order of their builds. The services need the field mapping of Raft.
+    /// All packages in build order. Raft comes first, because the services need its field mapping.
     pub(crate) const ALL: [Self; 6] =
         [Self::Raft, Self::KvSrv, Self::Lock, Self::KvRaft, Self::ShardCtrler, Self::ShardKv];
 
-    /// As in `prepare/services.go`.
+    /// The package's name, as in `prepare/services.go`.
     pub(crate) fn name(self) -> &'static str {
         match self {
             Self::KvSrv => "kvsrv",
@@ -31,7 +32,7 @@ impl Package {
         }
     }
 
-    /// Its folder in the latest edition that has it.
+    /// The package's folder in the latest edition that has the package.
     pub(crate) fn folder(self) -> &'static str {
         match self {
             Self::KvSrv => "kvsrv1",
@@ -44,7 +45,7 @@ impl Package {
         !matches!(self, Self::KvSrv | Self::Lock)
     }
 
-    /// Whether it belongs to lab 1 or lab 4, which a solution may leave out.
+    /// Whether the package belongs to lab 1 or lab 4, which a solution may leave out.
     pub(crate) fn is_optional(self) -> bool {
         !matches!(self, Self::Raft | Self::KvRaft)
     }

@@ -1,4 +1,4 @@
-//! The installed Go.
+//! Finds the installed Go toolchain, and runs its commands with fixed settings.
 
 use std::ffi::OsStr;
 use std::hash::{DefaultHasher, Hash, Hasher};
@@ -8,11 +8,12 @@ use std::process::Command;
 
 use crate::error::Error;
 
-/// The releases, as 1.N, whose runtimes the overlay is known to fit.
+/// The oldest and newest Go releases, as 1.N, whose runtimes the overlay is known to fit.
 const OLDEST: u32 = 22;
 const NEWEST: u32 = 27;
 
-/// The user's settings must neither change the build, nor let it download anything.
+/// Overrides for the user's Go settings, which must neither change the build nor let it download
+/// anything.
 const SETTINGS: [(&str, &str); 8] = [
     ("CGO_ENABLED", "0"),
     ("GO111MODULE", "on"),
@@ -29,7 +30,8 @@ pub(crate) struct Toolchain {
     pub(crate) version: String,
     root: PathBuf,
     module_cache: PathBuf,
-    /// Those of this machine. Go would replace an empty value with the one of `go env -w`.
+    /// `GOOS` and `GOARCH` of this machine. They must be set explicitly, because Go would replace
+    /// an empty value with the one saved by `go env -w`.
     os: String,
     arch: String,
 }
@@ -58,8 +60,8 @@ impl Toolchain {
         Ok(found)
     }
 
-    /// Go refuses an overlay in its module cache, where it keeps the releases that it has downloaded. So
-    /// such a release gets a link in `folder`.
+    /// Makes a downloaded Go release accept an overlay. Go keeps such releases in its module cache,
+    /// where it refuses overlays, so `GOROOT` becomes a symlink in `folder`.
     pub(super) fn allow_overlay(&mut self, folder: &Path) -> Result<(), Error> {
         if !self.root.starts_with(&self.module_cache) {
             return Ok(());
@@ -96,7 +98,7 @@ impl Toolchain {
     }
 }
 
-/// The standard output of a command that succeeds.
+/// Runs `command`, and returns its stdout. If it fails, the error has its status and stderr.
 pub(super) fn output(command: &mut Command) -> Result<String, String> {
     let output = command.output().map_err(|error| error.to_string())?;
     if !output.status.success() {

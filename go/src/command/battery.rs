@@ -15,9 +15,9 @@ use crate::error::{Error, PASSED};
 use crate::report::{self, Cause, FailedRun, Progress, Severity, Tally, labelled, say};
 use crate::run::{RunResult, cost, interrupt, is_randomized, package_of};
 
-/// Drawn seeds are small, because people copy them.
+/// The upper bound of a random first seed. Seeds are short, because people copy them.
 const SEED_LIMIT: u64 = 1_000_000;
-/// Only the first causes get their whole evidence. A replay shows that of the others.
+/// The number of causes that get a detailed report. For the others, the user can run a replay.
 const DETAILED_MAX: usize = 3;
 const REFRESH: Duration = Duration::from_millis(100);
 
@@ -31,7 +31,7 @@ pub(super) fn run(solution: &Solution<'_>) -> Result<u8, Error> {
     let mut tally = run_all(solution, &pool)?;
     tally.is_interrupted = interrupt::has_come();
     solution.skipped.iter().for_each(|(test, reason)| tally.skip(test, reason));
-    // The runs for the pictures would be the slowest.
+    // Take the profiles now, or the extra runs for the pictures would count as the slowest.
     let profiles = solution.profiles();
     let causes = tally.causes();
     let is_detailed =
@@ -90,7 +90,7 @@ fn run_all(solution: &Solution<'_>, pool: &rayon::ThreadPool) -> Result<Tally, E
     Ok(tally.into_inner())
 }
 
-/// Lets `pool` do the `work`. Meanwhile, this thread shows the progress and looks for a signal.
+/// Runs `work` in `pool`. Meanwhile, this thread shows the progress and checks for a signal.
 fn supervise(
     pool: &rayon::ThreadPool,
     progress: &Progress,
@@ -102,7 +102,7 @@ fn supervise(
         loop {
             match receiver.recv_timeout(REFRESH) {
                 Ok(result) => return result,
-                // The scope passes the panic on.
+                // `work` has panicked, and the scope propagates that panic.
                 Err(RecvTimeoutError::Disconnected) => return Ok(()),
                 Err(RecvTimeoutError::Timeout) => {
                     progress.refresh();
@@ -122,7 +122,8 @@ fn run_one(
 ) -> Result<(), Error> {
     let subject = solution.subject(test);
     let result = progress.during(test, || {
-        // A later picture would repeat all trials, and the shrinking too.
+        // A randomized test records its picture at once. A second run for the picture would repeat
+        // all trials, and the shrinking too.
         if is_randomized(test) {
             subject.run_with_picture(test, seed)
         } else {
@@ -138,6 +139,8 @@ fn run_one(
     Ok(())
 }
 
+/// Returns the detailed report of a failed run, and writes its picture. If the run has recorded no
+/// picture, this repeats the run to get one.
 fn in_detail(solution: &Solution<'_>, run: &FailedRun) -> Result<String, Error> {
     let FailedRun { test, seed, event_hash, .. } = *run;
     let mut text = format!("\n{}", solution.present(test, seed, &run.failure));

@@ -69,7 +69,7 @@ pub(super) fn run(solution: &Solution<'_>, seed: u64) -> Result<u8, Error> {
     Ok(finding.failure.as_ref().map_or(PASSED, |it| Severity::of(test, it).exit_code()))
 }
 
-/// The columns of a trace cut long lines.
+/// Lists the solution's print output in full, because the columns of a trace cut long lines.
 fn list_prints(picture: &Picture) {
     if 0 < picture.left_out {
         say("note    the run is long, so earlier prints may be missing");

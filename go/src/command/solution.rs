@@ -1,4 +1,5 @@
-//! Builds the packages that the selected tests need, and says what it has found.
+//! Builds the packages that the selected tests need, decides which tests apply, and prints what it
+//! has found out about the solution.
 
 use std::collections::BTreeSet;
 use std::fs;
@@ -23,14 +24,15 @@ pub(super) struct Solution<'a> {
     pub(super) edition: Edition,
     /// The selected tests that apply.
     pub(super) tests: Vec<&'static Test>,
-    /// The others, each with the reason.
+    /// The selected tests that do not apply, each with the reason.
     pub(super) skipped: Vec<(&'static Test, String)>,
-    /// The exit code of a service's build, if one has failed.
+    /// The exit code for a service that has failed to build, if there is one.
     pub(super) service_error: Option<u8>,
     subjects: Vec<(Package, Subject)>,
 }
 
-/// The package that is built first, and tells the edition. The tests of lab 1 do not need Raft to compile.
+/// Chooses the package to build first, whose description gives the edition. This is not always
+/// Raft, because the tests of lab 1 must run even if Raft does not compile.
 fn first_package(tests: &[&Test], layout: &Layout) -> Package {
     let is_needed = |package: &Package| {
         let mut tested = tests.iter().copied().map(package_of);
@@ -38,7 +40,7 @@ fn first_package(tests: &[&Test], layout: &Layout) -> Package {
     };
     let mut candidates = vec![Package::Raft, Package::KvSrv, Package::Lock];
     candidates.retain(|package| layout.has(*package));
-    // `prepare` finds no solution without one of them.
+    // `candidates` is not empty, because `prepare` rejects a folder without any of these packages.
     candidates.iter().copied().find(is_needed).unwrap_or(candidates[0])
 }
 
@@ -205,7 +207,8 @@ impl<'a> Solution<'a> {
         Ok(())
     }
 
-    /// Goes on without a service that does not build, if other tests remain.
+    /// Skips the tests of a service that does not build. Returns `error` if no other test remains,
+    /// or if the error is not about this service's code.
     fn leave_out(&mut self, package: Package, error: Error) -> Result<(), Error> {
         let is_alone = self.tests_of(package).len() == self.tests.len();
         if is_alone || !matches!(error.code, DOES_NOT_COMPILE | FRAMEWORK_ERROR) {
@@ -213,7 +216,8 @@ impl<'a> Solution<'a> {
         }
         let name = package.name();
         say(labelled("build", format!("{name}: {}", error.facts).lines()));
-        // A change of Raft can break the skeleton of a later lab, which the user has not asked about.
+        // A change to Raft can break the skeleton of a later lab. So an optional package affects
+        // the exit code only if the user has named tests.
         if !package.is_optional() || !self.cli.tests.is_empty() {
             self.service_error = Some(error.code);
         }
@@ -223,7 +227,8 @@ impl<'a> Solution<'a> {
         Ok(())
     }
 
-    /// Skips the tests of `package` that its sources rule out. Those of Raft count for its services too.
+    /// Skips the tests of `package` that its sources rule out. An unwritten part of Raft also rules
+    /// out the tests of the services that need it.
     fn skip_unwritten(&mut self, package: Package, description: &Description) {
         self.skip(|test| {
             if package_of(test) == package {
@@ -281,13 +286,14 @@ impl<'a> Solution<'a> {
         self.tests.retain(|test| reason(test).is_none());
     }
 
-    /// The package for one of `tests`.
+    /// Returns the compiled package for `test`, which must be in `self.tests`.
     pub(super) fn subject(&self, test: &Test) -> &Subject {
         let found = self.subjects.iter().find(|(package, _)| *package == package_of(test));
         &found.expect("each test that applies has its package").1
     }
 
-    /// For the slowest run of each package so far, if it was slow or the user has asked.
+    /// Formats the profile of each package's slowest run so far, if that run was slow or the user
+    /// has passed `--profile`.
     pub(super) fn profiles(&self) -> Vec<String> {
         let mut texts = Vec::new();
         for (_, subject) in &self.subjects {
@@ -307,7 +313,7 @@ impl<'a> Solution<'a> {
         Wording { mapping: &self.subject(test).spec.mapping, package: package_of(test) }
     }
 
-    /// The failure as the user reads it: with Go's names, excerpts, and the command that repeats it.
+    /// Prepares a failure for the user: with Go names, source excerpts and the replay command.
     pub(super) fn present(&self, test: &Test, seed: u64, failure: &Failure) -> Failure {
         let mut failure = self.wording(test).failure(test, failure);
         failure.replay = self.cli.replay_command(test.name, seed);
@@ -315,7 +321,7 @@ impl<'a> Solution<'a> {
         failure
     }
 
-    /// Writes the picture of a run. `None` if the run has left none.
+    /// Writes the picture of a run as an HTML file. Returns `None` if the run has no picture.
     pub(super) fn write_picture(
         &self,
         test: &Test,
@@ -329,7 +335,7 @@ impl<'a> Solution<'a> {
         picture.set_failure(finding.failure.as_ref().map(|it| self.present(test, seed, it)));
         picture.add_sources(|file| self.subject(test).spec.description.read_source(file));
         let folder = self.cli.launcher.cache.join("pictures");
-        // With the hash, no picture of another run or solution takes its place.
+        // The hash in the file name keeps other runs and solutions from overwriting this picture.
         let hash = finding.event_hash.unwrap_or_default() >> 32;
         let file = folder.join(format!("{}-{hash:08x}.html", test.name.replace("::", "-")));
         let written =

@@ -21,7 +21,7 @@ struct File {
 }
 
 impl Mapping {
-    /// Replaces the roles that the file with this `text` names.
+    /// Applies a mapping file with this `text`. Each role that the file names is replaced.
     pub(crate) fn correct(&mut self, text: &str, methods: &[Method]) -> Result<(), String> {
         let file: File = toml::from_str(text).map_err(|error| error.to_string())?;
         if let Some(format) = file.format.filter(|it| *it != FORMAT) {

@@ -1,8 +1,9 @@
 //! Chooses a field for each role, by type, spelling and behaviour.
 //!
-//! A field with the paper's name is trusted, as in a Rust submission: a wrong value there is a bug, unless it is
-//! an index that is always off by one. Any other field must have had the right values, and no rival.
-//! A role without a field only turns checks off.
+//! A field with the paper's name is trusted, as in a Rust submission: a wrong value there is a bug,
+//! unless it is an index that is always off by one. Any other field must have had the right values
+//! in the probe's run, and no *rival*: another field that fits as well. A role without a field only
+//! turns checks off.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -12,7 +13,8 @@ use super::role::{Role, Rpc, Spelling};
 use super::status;
 use crate::build::{Field, FieldKind, Method};
 
-/// With fewer leaders, terms and indexes are too much alike to tell fields apart.
+/// The number of probe rounds that inference from values needs. With fewer leaders, terms and
+/// indexes are too much alike to tell fields apart.
 const ROUNDS_MIN: usize = 3;
 /// The share of right values that confirms a near spelling.
 const MOSTLY: f64 = 0.7;
@@ -29,7 +31,8 @@ pub(crate) fn infer(methods: &[Method], run: &Observations) -> Mapping {
     let mut mapping = Mapping::default();
     for evidence in &all {
         let rpc = evidence.rpc();
-        // An exported helper can have the signature of a handler.
+        // An exported helper can have the signature of a handler. So a method that was never called
+        // is mapped only if it is a known kind of RPC, and no called method is of that kind.
         let has_rival =
             rpc == Rpc::Other || all.iter().any(|it| it.rpc() == rpc && !it.samples.is_empty());
         if !evidence.samples.is_empty() || !has_rival {
@@ -42,6 +45,7 @@ pub(crate) fn infer(methods: &[Method], run: &Observations) -> Mapping {
     mapping
 }
 
+/// One RPC handler, with its samples from the probe's run.
 struct Evidence<'a> {
     method: &'a Method,
     samples: Vec<&'a Sample>,
@@ -70,7 +74,8 @@ impl Evidence<'_> {
         }
     }
 
-    /// Whether some field has always been the previous index. With one leader, a mere offset would look the same.
+    /// Whether some field has always matched `prev_log_index` under `self.numbering`. This needs
+    /// several terms: with one leader, a hidden no-op entry looks like a constant offset.
     fn confirms_numbering(&self) -> bool {
         let role = Role::PrevLogIndex;
         let entries = self.samples.iter().filter_map(|it| self.run.first_entry(it, self.method));
@@ -86,7 +91,8 @@ impl Evidence<'_> {
 
     fn assign(&self, rpc: Rpc, is_shifted: bool) -> BTreeMap<Role, Source> {
         let mut fields = BTreeMap::<Role, Source>::new();
-        // The last round comes twice, because a rival may have found its own role meanwhile.
+        // The last pass runs twice, because a rival may have been assigned to another role
+        // meanwhile.
         for spelling in [Spelling::Exact, Spelling::Near, Spelling::Other, Spelling::Other] {
             for &role in rpc.roles() {
                 let fitting = Vec::from_iter(
@@ -114,7 +120,8 @@ impl Evidence<'_> {
             free.filter_map(|field| status::infer(role, field, self.method, self.run)),
         );
         if 1 < fitting.len() {
-            // A named code says more than a -1 or an empty message next to it.
+            // Prefer a field with named codes to one that holds a literal, such as -1 or an empty
+            // string.
             fitting.retain(|source| {
                 source.codes.iter().all(|code| code.name.starts_with(char::is_alphabetic))
             });
@@ -126,13 +133,14 @@ impl Evidence<'_> {
     fn candidates(&self, rpc: Rpc, taken: &BTreeMap<Role, Source>) -> BTreeMap<Role, Vec<String>> {
         let mut candidates = BTreeMap::<Role, Vec<String>>::new();
         for &role in rpc.roles().iter().filter(|role| !taken.contains_key(role)) {
-            // If no list has begun with a command, its elements are not the paper's entries.
+            // If no list has ever begun with a command, the list's elements are not the paper's
+            // entries.
             let has_entry = |sample: &&Sample| self.run.first_entry(sample, self.method).is_some();
             if role == Role::EntryTerm && 0 < self.run.rounds && !self.samples.iter().any(has_entry)
             {
                 continue;
             }
-            // A boolean may be negated.
+            // A boolean always remains a candidate, because the user may negate it.
             let may_fit = |field: &&Field| {
                 field.kind == FieldKind::Boolean
                     || readings(role, field).iter().any(|it| self.is_plausible(role, it))
@@ -159,14 +167,15 @@ impl Evidence<'_> {
         if 1 < fitting.len() {
             fitting.retain(|it| it.is_plain() && self.agreement(role, it) == Some(1.0));
         }
-        // The probe elects only when all entries are committed, so it cannot tell these apart.
+        // The probe causes elections only when all entries are committed, so it cannot tell the
+        // last entry from the last committed one. The field's name must decide.
         if 1 < fitting.len() && matches!(role, Role::LastLogIndex | Role::LastLogTerm) {
             fitting.retain(|it| !it.path.to_lowercase().contains("commit"));
         }
         if fitting.len() == 1 { fitting.pop() } else { None }
     }
 
-    /// The way in which `field` can have `role`.
+    /// Returns how to read `field` as `role`, or `None` if the evidence does not support that.
     fn source(&self, role: Role, field: &Field, is_shifted: bool) -> Option<Source> {
         let plain = Source::plain(&field.path);
         let spelling = role.spelling_of(&field.path);
@@ -189,7 +198,7 @@ impl Evidence<'_> {
         }
         let is_plausible = self.is_plausible(role, &plain);
         let is_trusted = match spelling {
-            // Its name does not say how it counts.
+            // In a shifted log, the name of an index does not tell its offset.
             _ if is_shifted && role.is_index() => false,
             _ if role == Role::LastIncludedIndex && self.numbering != Numbering::Applied => false,
             // Solutions often declare such a field, and never set it.
@@ -201,7 +210,8 @@ impl Evidence<'_> {
         is_trusted.then_some(plain)
     }
 
-    /// Whether it has carried the commands or the snapshot. True if the run has none of them.
+    /// Whether `field` has carried the command or the snapshot in each sample that has one. True if
+    /// no sample has one.
     fn holds_payload(&self, field: &Field) -> bool {
         let Self { method, samples, run, .. } = self;
         let is_payload = |bytes: &[u8]| {
@@ -217,7 +227,8 @@ impl Evidence<'_> {
         })
     }
 
-    /// Whether a field that is never set, or always true, would have had a wrong value.
+    /// Whether the samples are informative for `role`: a field that is never set, or always true,
+    /// would have had a wrong value in one of them.
     fn is_telling(&self, role: Role) -> bool {
         let refutes = |value| {
             let mut expected = self
@@ -229,7 +240,8 @@ impl Evidence<'_> {
         refutes(0) && (role.kind() != FieldKind::Boolean || refutes(1))
     }
 
-    /// The share of the samples in which `source` has the right value. `None` if no sample tells.
+    /// The share of the samples in which `source` has the right value. `None` if no sample has a
+    /// known right value.
     fn agreement(&self, role: Role, source: &Source) -> Option<f64> {
         let is_right = |sample: &&Sample| {
             let value = sample.value(&source.path)?;
@@ -257,7 +269,8 @@ fn readings(role: Role, field: &Field) -> Vec<Source> {
     if role.is_index() {
         readings.extend([1, -1].map(|offset| Source { offset, ..plain() }));
     }
-    // A flag such as `IsStale` also agrees with every sample, but is false for other refusals.
+    // Negate only a flag whose name means a refusal. A negated `IsStale` would also agree with
+    // every sample, but that flag is false for other kinds of refusal.
     let name = field.path.to_lowercase();
     if role.kind() == FieldKind::Boolean
         && ["reject", "refus", "deni", "deny", "fail"].iter().any(|it| name.contains(it))

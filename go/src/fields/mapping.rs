@@ -1,4 +1,5 @@
-//! Which Go field has which role.
+//! The mapping: for each RPC of Raft, the Go field that has each role, that is, each field of the
+//! paper.
 
 use std::collections::BTreeMap;
 use std::fmt;
@@ -18,7 +19,7 @@ pub(super) struct MethodMapping {
     pub(super) service: String,
     pub(super) rpc: Rpc,
     pub(super) fields: BTreeMap<Role, Source>,
-    /// For a role without a field: those that the run has not ruled out.
+    /// For each role without a field, the Go fields that the probe has not ruled out.
     pub(super) candidates: BTreeMap<Role, Vec<String>>,
 }
 
@@ -28,7 +29,8 @@ pub(crate) struct Source {
     pub(super) path: String,
     pub(crate) offset: i64,
     pub(crate) is_negated: bool,
-    /// If there are any, the value is whether the field has one of these.
+    /// Status codes. If this list is not empty, the paper's boolean is whether the field holds one
+    /// of them.
     pub(crate) codes: Vec<Code>,
 }
 
@@ -47,7 +49,7 @@ impl Source {
     }
 }
 
-/// As in the mapping file.
+/// Writes the expression in the syntax of the mapping file.
 impl fmt::Display for Source {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let (_side, name) = self.path.split_once('.').unwrap_or_default();
@@ -103,7 +105,7 @@ impl Mapping {
         self.0.values().any(|it| it.rpc == rpc && it.is_readable())
     }
 
-    /// The messages that it cannot.
+    /// The capabilities for the kinds of messages that the battery cannot read and write.
     pub(crate) fn lacks(&self) -> Vec<Capability> {
         let all = [
             (Rpc::Vote, Capability::VoteFields),
@@ -123,7 +125,7 @@ impl Mapping {
         self.0.values().flat_map(|it| it.fields.values()).any(|source| !source.codes.is_empty())
     }
 
-    /// The roles that mean something else in `corrected`, each as in the mapping file.
+    /// The assignments that `corrected` replaces, each in the syntax of the mapping file.
     pub(crate) fn replaced_in(&self, corrected: &Self) -> Vec<String> {
         let mut replaced = Vec::new();
         for (name, method) in &self.0 {
@@ -148,7 +150,8 @@ impl Mapping {
             .any(|method| method.missing().iter().all(|role| method.candidates.contains_key(role)))
     }
 
-    /// The Go expression for a field of the paper, if all messages have the same.
+    /// The Go expression for a field of the paper, if it is the same in all messages that have the
+    /// field.
     pub(crate) fn go_name(&self, wire_name: &str) -> Option<String> {
         let all = self.0.values().flat_map(|it| &it.fields);
         let mut names = all.filter(|(role, _)| role.wire_name() == wire_name).map(|(_, source)| {

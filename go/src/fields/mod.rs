@@ -1,5 +1,8 @@
-//! Finds the fields of the Raft paper in a solution's messages. The guest sends them under the paper's
-//! names, which switches the battery's message checks on.
+//! Finds the fields of the Raft paper in a solution's messages. The guest sends them under the
+//! paper's names, which enables the battery's message checks.
+//!
+//! A *role* is a field of the paper, such as `prev_log_index`. The *mapping* assigns a Go field to
+//! each role. It is inferred from the *probe*, a short run in `run/probe.rs`.
 
 mod file;
 mod infer;

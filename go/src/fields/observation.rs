@@ -1,5 +1,6 @@
-//! The messages of a calm run, and the values that the paper's fields must have had in them. Those values
-//! come only from `Start`, `GetState` and the apply channel.
+//! The messages that the probe (`run/probe.rs`) has recorded, and the values that the paper's
+//! fields must have had in them. Those values come only from `Start`, `GetState` and the apply
+//! channel.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::RangeInclusive;
@@ -11,7 +12,7 @@ use labgob::Value;
 use super::role::Role;
 use crate::build::Method;
 
-/// The time between two looks at the servers.
+/// The interval at which the probe polls the state of the servers.
 pub(crate) const TICK: Duration = Duration::from_millis(10);
 /// A server may apply an entry this many ticks after its commit.
 const APPLY_TICKS: usize = 30;
@@ -24,28 +25,28 @@ pub(crate) struct ServerState {
     pub(crate) is_isolated: bool,
 }
 
-/// The first call with these arguments between two servers.
+/// A recorded RPC. Of equal requests between two servers, only the first is a sample.
 #[derive(Clone, Default)]
 pub(crate) struct Sample {
     pub(crate) method: &'static str,
     pub(crate) from: usize,
     pub(crate) to: usize,
-    /// The number of looks before it.
+    /// The number of ticks before the call.
     pub(crate) tick: usize,
     pub(crate) args: Vec<u8>,
     pub(crate) reply: Option<Vec<u8>>,
-    /// Set if the probe has sent it again.
+    /// Set if this is a copy of an earlier request, which the probe itself has sent.
     pub(crate) repetition: Option<Repetition>,
 }
 
-/// The receiver's view of a request that the probe repeats.
+/// How a request that the probe repeats looks to its receiver.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Repetition {
-    /// It has an old term.
+    /// The request has an old term.
     Stale,
-    /// Its entries begin beyond the end of the log.
+    /// The request's entries begin beyond the end of the receiver's log.
     BeyondLog,
-    /// It was accepted before, in this term.
+    /// The receiver has already accepted the request in this term.
     Duplicate,
 }
 
@@ -62,7 +63,7 @@ pub(crate) struct Observations {
     pub(crate) saves_nothing: bool,
 }
 
-/// The entries that the indexes in messages count.
+/// Which log entries the indexes in messages count.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Numbering {
     /// The same entries as those of `Start` and of the apply channel.
@@ -72,7 +73,8 @@ pub(super) enum Numbering {
 }
 
 impl Sample {
-    /// The value at a path. In a list, the path goes on in the first element.
+    /// The value at a path such as `args.Entries.Term`. In a list, the path continues in the first
+    /// element.
     pub(super) fn value(&self, path: &str) -> Option<Value<'_>> {
         let (side, names) = path.split_once('.')?;
         let message = Value::new(if side == "args" { &self.args } else { self.reply.as_ref()? });
@@ -88,7 +90,7 @@ impl Sample {
 }
 
 impl Observations {
-    /// The states of a server from just before a sample until some ticks after it.
+    /// The state of `server` just before `sample`, and its state `after` ticks later.
     fn states(
         &self,
         server: usize,
@@ -120,7 +122,8 @@ impl Observations {
         sample.bytes(Role::Data, method).any(|it| it == data)
     }
 
-    /// The values that a field with this role can have in `sample`, if the run shows them. True is 1.
+    /// The values that a field with this role can have in `sample`, or `None` if the run does not
+    /// determine them. For a boolean, true is 1.
     pub(super) fn expected(
         &self,
         role: Role,
@@ -143,7 +146,7 @@ impl Observations {
             Role::ReplyTerm => Some(receiver.term..=receiver_next.term),
             Role::VoteGranted | Role::Success if must_refuse => exactly(0),
             _ if sample.repetition.is_some() => None,
-            // With one server isolated, the winner has needed this vote.
+            // With one server isolated, the winner needed this vote, so it must have been granted.
             Role::VoteGranted if !sender.is_leader && sender_next.is_leader => {
                 self.ticks[sample.tick].iter().any(|it| it.is_isolated).then_some(1..=1)
             }
@@ -153,7 +156,7 @@ impl Observations {
             }
             Role::Term => Some(sender.term..=sender_next.term),
             Role::CandidateId | Role::LeaderId => exactly(sample.from as u64),
-            // Elections begin when all entries are applied.
+            // The probe causes elections only when all entries are applied.
             Role::LastLogIndex => exactly(in_log(sender.applied)?),
             Role::LastLogTerm => exactly(self.term_at(sender.applied)?),
             Role::PrevLogIndex => exactly(in_log(entry?.index)?.checked_sub(1)?),

@@ -1,4 +1,4 @@
-//! The messages and fields of Figure 2 and Figure 13.
+//! The messages and fields in Figure 2 and Figure 13 of the Raft paper.
 
 use std::fmt;
 use std::sync::LazyLock;
@@ -13,13 +13,13 @@ pub(crate) enum Rpc {
     Vote,
     Append,
     Snapshot,
-    /// It may be a heartbeat with a type of its own.
+    /// A method that fits none of the three, such as a heartbeat with a type of its own.
     Other,
     /// One method carries several kinds of messages, so the meaning of a field varies.
     Mixed,
 }
 
-/// The meaning of a field.
+/// The meaning that a Go field can have: one of the paper's fields.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub(crate) enum Role {
@@ -74,14 +74,14 @@ impl Rpc {
                 Done,
                 ReplyTerm,
             ],
-            // These tell the battery that it may change a log.
+            // These two fields tell the battery that the message may change a log.
             Self::Mixed => &[Entries, Data],
         }
     }
 }
 
 impl Role {
-    /// The name by which the battery finds it.
+    /// The field's name in an encoded message, by which the battery finds it.
     pub(crate) fn wire_name(self) -> String {
         self.to_string().replace("entry_", "").replace("reply_", "")
     }
@@ -90,7 +90,7 @@ impl Role {
         if matches!(self, ReplyTerm | VoteGranted | Success) { "reply" } else { "args" }
     }
 
-    /// Whether all checks work without it.
+    /// Whether all checks work without a field for this role.
     pub(super) fn is_optional(self) -> bool {
         matches!(self, LeaderId | EntryIndex | Offset | Done)
     }
@@ -109,7 +109,7 @@ impl Role {
         }
     }
 
-    /// The fields that have the right type and the right place.
+    /// The fields of `method` that have the right type and position for this role.
     pub(super) fn candidates(self, method: &Method) -> impl Iterator<Item = &Field> {
         let is_in_entry = matches!(self, EntryTerm | EntryIndex | EntryCommand);
         method.fields.iter().filter(move |field| {
@@ -151,7 +151,7 @@ pub(crate) fn is_wire_name(word: &str) -> bool {
     NAMES.iter().any(|name| name == word)
 }
 
-/// The closest comes first.
+/// How closely a field's name matches the paper's. The closest match sorts first.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Spelling {
     Exact,
@@ -160,7 +160,7 @@ pub(super) enum Spelling {
     Other,
 }
 
-/// Its key in the mapping file.
+/// Writes the role's key in the mapping file.
 impl fmt::Display for Role {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(&format!("{self:?}").to_snake_case())

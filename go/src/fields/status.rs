@@ -1,4 +1,5 @@
-//! A status code in the place of `success` or `vote_granted`.
+//! Infers and parses the mapping for a reply that has a status code instead of the boolean
+//! `success` or `vote_granted`.
 
 use std::collections::BTreeSet;
 
@@ -17,7 +18,8 @@ pub(super) fn candidates(role: Role, method: &Method) -> impl Iterator<Item = &F
     })
 }
 
-/// The codes that mean yes, if the run shows that `field` tells each acceptance from each refusal.
+/// Infers the codes of `field` that mean acceptance. Returns `None` unless the field distinguishes
+/// each acceptance in the run from each refusal.
 pub(super) fn infer(
     role: Role,
     field: &Field,
@@ -39,7 +41,8 @@ pub(super) fn infer(
     if accepting.is_empty() || !accepting.is_disjoint(&refusing) {
         return None;
     }
-    // A number that is no constant is an index or a term. A text may just explain a refusal.
+    // A number that matches no constant is an index or a term, not a code. A string may be free
+    // text that explains a refusal.
     if field.kind == FieldKind::Integer && refusing.iter().any(|it| code_for(it, field).is_none()) {
         return None;
     }
@@ -47,7 +50,7 @@ pub(super) fn infer(
     accepting.extend(of_duplicates.difference(&refusing).cloned());
     let mut codes: Vec<Code> =
         accepting.iter().map(|value| code_for(value, field)).collect::<Option<_>>()?;
-    // A bug may have ended the run before any refusal. Then only names are left.
+    // A bug may have ended the run before any refusal. Then only the names of the codes can decide.
     if refusing.is_empty() && !codes.iter().all(is_named_like_yes) {
         return None;
     }
@@ -83,7 +86,8 @@ fn value_in(sample: &Sample, field: &Field) -> Option<CodeValue> {
     }
 }
 
-/// A field has its zero value even if no statement names it.
+/// Returns the code that has `value`. The zero value is always a code, because a field holds it
+/// even if no statement names it.
 fn code_for(value: &CodeValue, field: &Field) -> Option<Code> {
     let zeros = ["0", r#""""#].into_iter().filter_map(|name| literal(name, field));
     field.codes.iter().cloned().chain(zeros).find(|code| code.value == *value)

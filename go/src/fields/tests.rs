@@ -1,4 +1,5 @@
-//! The mapping without a run, and its file. `tests/it/fields.rs` tests the inference from behaviour.
+//! Tests of the inference without a probe, and of the mapping file. `tests/it/fields.rs` tests the
+//! inference from behaviour.
 
 use super::*;
 use crate::build::FieldKind::{Boolean, Integer, Interface, List, Text};

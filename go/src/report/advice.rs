@@ -1,8 +1,9 @@
-//! The hints for Go, where those of the battery are about Rust.
+//! Hints for Go, which replace those hints of the battery that are about Rust.
 
 use lab_record::Hint;
 
-/// Each hint has the ID of the one that it replaces: that of a rule, a violation or a trail.
+/// The Go hints, each with the ID of the hint that it replaces: that of a rule, a violation or a
+/// trail.
 const HINTS: &[(&str, &str)] = &[
     ("V3", "lock the Mutex once, and hold it from the comparison to the write"),
     (
@@ -29,7 +30,7 @@ const HINTS: &[(&str, &str)] = &[
     ),
 ];
 
-/// The words of `hint` for a Go solution.
+/// The text of `hint` for a Go solution.
 pub(super) fn in_go(hint: &Hint) -> &str {
     let own = HINTS.iter().find(|(id, _)| hint.id.as_deref() == Some(id));
     own.map_or(&hint.words, |(_, text)| text)
@@ -45,7 +46,7 @@ mod tests {
     use crate::fields::Mapping;
     use crate::report::Wording;
 
-    /// The ID and the Rust words of each hint of labs 1 to 4.
+    /// The ID and the original text of each hint of labs 1 to 4.
     fn hints() -> Vec<(&'static str, &'static str)> {
         let is_tested = |id| Letter::of(id).is_some_and(|it| it.lab <= 4);
         let rules = RULES.iter().filter(|rule| is_tested(rule.id));

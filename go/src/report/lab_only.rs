@@ -22,7 +22,8 @@ fn of_test(test: &Test, failure: &Failure) -> Option<LabOnly> {
     let requirement = test.lab_only?;
     let breach = Breach::of_failure(failure);
     let explains = match requirement {
-        // An aborted run may not have reported its parameters. Any other failure is judged by them.
+        // An aborted run may not have reported its parameters. `of_parameter` judges the failures
+        // that have them.
         LabOnly::ExtremeParameters => {
             failure.outcome == Outcome::Aborted || failure.kind == Some(FailureKind::MemoryLimit)
         }
@@ -36,7 +37,8 @@ fn of_parameter(parameter: &Parameter, failure: &Failure) -> Option<LabOnly> {
     let requirement = dimensions::lab_only(&parameter.name, parameter.value)?;
     let explains = match requirement {
         LabOnly::ExtremeParameters => {
-            // Without its slow network, a run may fail for another reason, so shrinking cannot always prove it.
+            // A long round trip counts even if shrinking has not proved it necessary: without the
+            // slow network, the run may fail for another reason.
             let is_cause = parameter.is_needed || parameter.name == dimensions::ROUND_TRIP.name;
             is_cause && Breach::of_failure(failure).is_some_and(|it| !it.is_safety())
         }
@@ -58,7 +60,8 @@ fn panics_in_snapshot(failure: &Failure) -> bool {
 fn of_faults(failure: &Failure) -> Option<LabOnly> {
     let requirement = failure.faults.iter().copied().find_map(LabOnly::of_fault)?;
     let breach = Breach::of_failure(failure)?;
-    // A deviation has no facts. A latent violation of Raft can lose a write, but it repeats none.
+    // An earlier violation with facts is a latent violation, because a deviation has no facts. Such
+    // a violation in Raft can explain a lost write, but not a write that is applied twice.
     let may_be_of_raft =
         breach != Breach::APPLIED_TWICE && failure.earlier.iter().any(|it| !it.facts.is_empty());
     let is_about_duplicates = breach.is_safety() && breach.rules.contains(&"K3");
@@ -71,7 +74,7 @@ fn of_violation(failure: &Failure) -> Option<LabOnly> {
         return Some(LabOnly::Limit);
     }
     let requirement = Breach::of_failure(failure)?.lab_only?;
-    // A deviation that costs its points in full has failed one of MIT's own checks.
+    // A deviation that is not minor has failed one of MIT's own checks, so it is not excused.
     (requirement != LabOnly::NoDeviation || minor.is_some()).then_some(requirement)
 }
 
@@ -87,7 +90,7 @@ mod tests {
         lab_only(TESTS.iter().find(|it| it.name == name).expect("a test"), failure)
     }
 
-    /// It has no sentence, so none can decide.
+    /// Returns a failure without any text, so that no decision can depend on its text.
     fn failure(kind: FailureKind) -> Failure {
         Failure::new("", Outcome::Fail, "").with_kind(kind)
     }

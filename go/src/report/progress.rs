@@ -28,7 +28,7 @@ struct Runs {
 impl Runs {
     fn describe(&self, elapsed: Duration) -> String {
         let running = format!("running {}", self.running.join(", "));
-        // The first runs say too little about the rest.
+        // Give no estimate before a tenth of the work is done, because it would be unreliable.
         if self.done_cost <= self.total_cost / 10 {
             return running;
         }
@@ -48,7 +48,7 @@ impl Progress {
         }
     }
 
-    /// Shows `test` while `run` runs it.
+    /// Calls `run`, and meanwhile lists `test` as running.
     pub(crate) fn during<T>(&self, test: &Test, run: impl FnOnce() -> T) -> T {
         self.runs.lock().running.push(test.name);
         let result = run();

@@ -1,4 +1,4 @@
-//! The last lines of the output: what was found, and what was not looked at.
+//! Prints the last lines of the output: the findings, and the tests and checks that were skipped.
 
 use std::collections::BTreeMap;
 
@@ -12,7 +12,8 @@ use crate::error::{FAILED, PASSED};
 use crate::run::package_of;
 
 const LINE_CHARS_MAX: usize = 120;
-/// If a package has more tests in a part, and all are skipped, they are only counted.
+/// If a package has more tests than this in a part, and all are skipped, they are counted instead
+/// of named.
 const NAMES_MAX: usize = 4;
 
 pub(crate) fn print_result(tally: &Tally, causes: &[Cause<'_>]) {
@@ -106,7 +107,7 @@ fn print_skipped(tally: &Tally) {
     }
 }
 
-/// For example `skipped all of 2C and 2D, 8 of the 45 tests of 2X`.
+/// Summarises the skipped tests, as in `skipped all of 2C and 2D, 8 of the 45 tests of 2X`.
 fn skipped_in_brief(tally: &Tally) -> Option<String> {
     let mut whole_parts = Vec::new();
     let mut pieces = Vec::new();

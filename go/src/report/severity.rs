@@ -1,4 +1,5 @@
-//! Sorts failures by how much they matter to somebody who has followed MIT's instructions, and not ours.
+//! Ranks failures by how much they matter to a user who has followed MIT's instructions, not this
+//! lab's.
 
 use lab_record::{Failure, Outcome};
 use lab_tests::{Breach, Test};
@@ -6,7 +7,7 @@ use lab_tests::{Breach, Test};
 use super::lab_only::lab_only;
 use crate::error::{FAILED, FRAMEWORK_ERROR, INCONCLUSIVE, PASSED};
 
-/// The most important comes first.
+/// The class of a failure in the summary. The most important class sorts first.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Severity {
     Bug,

@@ -1,4 +1,4 @@
-//! A table of the parts, the causes of the failures, and the warnings.
+//! Prints the summary: a table of the parts, the causes of the failures, and the warnings.
 
 use std::collections::BTreeMap;
 
@@ -45,7 +45,7 @@ fn row(tally: &Tally, tests: &[Test], edition: Edition) -> Option<String> {
     })
 }
 
-/// `present` gives a failure the form in which the user reads it.
+/// Prints the causes, grouped by severity. `present` prepares a failure for the user.
 pub(crate) fn print_causes(
     tally: &Tally,
     causes: &[Cause<'_>],
@@ -59,7 +59,7 @@ pub(crate) fn print_causes(
     }
 }
 
-/// `reword` gives a sentence Go's names.
+/// Prints the warnings. `reword` replaces the Rust names in a text with Go names.
 pub(crate) fn print_warnings(tally: &Tally, cli: &Cli, reword: impl Fn(&Test, &str) -> String) {
     let warnings = tally.warnings();
     if !warnings.is_empty() {
@@ -117,7 +117,7 @@ fn in_brief(
     lines
 }
 
-/// The parameters without which the same run passes. They are often the best clue.
+/// A line for each parameter without which the same run passes. These are often the best clue.
 fn needed_parameters(failure: &Failure) -> impl Iterator<Item = String> {
     failure.parameters.iter().filter(|it| it.is_needed).map(|Parameter { name, value, .. }| {
         if name != "servers" {

@@ -19,7 +19,7 @@ pub(crate) struct Tally {
     pub(super) failures: BTreeMap<Way, FailedRun>,
     /// The notes that no test turns into a failure, each with a test that has it.
     pub(crate) notes: BTreeMap<String, &'static Test>,
-    /// By their kind of failure.
+    /// One warning for each kind of violation.
     warnings: BTreeMap<FailureKind, Warning>,
     pub(super) has_checks_off: bool,
     pub(crate) is_interrupted: bool,
@@ -33,7 +33,8 @@ pub(super) struct Warning {
     pub(super) count: u64,
 }
 
-/// The severity, the test, the kind, and the line of a panic or else the proven rule.
+/// A way to fail: the severity, the test, the kind, and the line of a panic or else the proven
+/// rule.
 type Way = (Severity, &'static str, Option<FailureKind>, Option<String>);
 
 #[derive(Default)]
@@ -48,7 +49,7 @@ pub(crate) struct FailedRun {
     pub(crate) test: &'static Test,
     pub(crate) seed: u64,
     pub(crate) event_hash: Option<u64>,
-    /// As JSON, if the run was asked for it.
+    /// The picture as JSON, if the run was asked to record one.
     pub(crate) picture: Option<String>,
     pub(crate) failure: Failure,
     pub(super) count: u64,
@@ -70,7 +71,8 @@ pub(crate) struct Cause<'a> {
 }
 
 impl Cause<'_> {
-    /// Whether both have begun with the same wrong write, or else with the same panic or violation.
+    /// Whether both causes began with the same wrong write, or else with the same panic or
+    /// violation.
     fn is_same_defect(&self, other: &Self) -> bool {
         let [own, other] = [self, other].map(|cause| &cause.example.failure);
         if let (Some(own), Some(other)) = (&own.wrong_write, &other.wrong_write) {
@@ -81,14 +83,14 @@ impl Cause<'_> {
         }
         let [own_kind, other_kind] =
             [own, other].map(|it| it.origin_kind.as_ref().or(it.kind.as_ref()));
-        // Many bugs show as the same lack of progress, or as a panic.
+        // An equal kind is not enough for a lack of progress or a panic, which many bugs can cause.
         let is_telling = own.rule().is_some() || own.is_safety && own.panicked_at.is_none();
         is_telling && own_kind == other_kind && own.rule() == other.rule()
     }
 }
 
-/// One defect can do harm in one test, and be a mere risk in another. It is listed once, where it matters
-/// most.
+/// Lists each defect once, at its highest severity. One defect can do harm in one test, and be only
+/// a risk in another.
 fn merge_same_defects(causes: Vec<Cause<'_>>) -> Vec<Cause<'_>> {
     let mut merged: Vec<Cause<'_>> = Vec::new();
     for cause in causes {
@@ -108,7 +110,7 @@ impl Tally {
         self.tests.entry(test.name).or_default().skipped_because = Some(reason.to_owned());
     }
 
-    /// Returns the run if it is the first of its test to fail in this way.
+    /// Counts a run. Returns it if it is the first of its test to fail in this way.
     pub(crate) fn add(
         &mut self,
         test: &'static Test,
@@ -203,7 +205,7 @@ impl Tally {
         self.tests.values().map(|it| it.runs).sum()
     }
 
-    /// The most important come first.
+    /// Groups the failures by cause. The most important causes come first.
     pub(crate) fn causes(&self) -> Vec<Cause<'_>> {
         let mut groups = BTreeMap::<_, Vec<&FailedRun>>::new();
         for ((severity, ..), run) in &self.failures {
@@ -212,7 +214,7 @@ impl Tally {
         let mut causes = Vec::new();
         for ((severity, _), runs) in groups {
             let failures = Vec::from_iter(runs.iter().map(|it| &it.failure));
-            // A randomized test takes longest to repeat.
+            // Avoid a randomized test as the example, because it takes longest to repeat.
             let found = lab_record::causes(&failures, |it| is_randomized(runs[it].test));
             causes.extend(found.into_iter().map(|cause| {
                 let members = Vec::from_iter(cause.members.iter().map(|it| runs[*it]));
@@ -227,7 +229,8 @@ impl Tally {
                 Cause { severity, example, members, other_symptoms }
             }));
         }
-        // Real servers may never send what scripted peers do.
+        // Failures against scripted peers come later, because real servers may never send those
+        // messages.
         causes.sort_by_key(|cause| (cause.severity, cause.example.is_scripted()));
         merge_same_defects(causes)
     }

@@ -11,7 +11,8 @@ const FRAME: Duration = Duration::from_millis(120);
 /// Without a terminal, a step gets a line if it takes this long.
 const SLOW_STEP: Duration = Duration::from_secs(3);
 
-/// The text may quote the solution, which must not control the terminal.
+/// Replaces control characters with spaces. The text may quote the solution, which must not control
+/// the terminal.
 fn printable(text: impl Display) -> String {
     text.to_string().replace(|it: char| it.is_control() && !matches!(it, '\n' | '\t'), " ")
 }
@@ -41,13 +42,13 @@ pub(super) fn bar(length: u64, template: &str) -> ProgressBar {
     bar
 }
 
-/// Shows that `work` builds `what`.
+/// Runs `work`, and meanwhile shows a spinner with the text "build `what`".
 pub(crate) fn during<T>(what: &str, work: impl FnOnce() -> T) -> T {
     let spinner = bar(0, "build   {msg} {spinner} {elapsed}").with_message(what.to_owned());
     let (_working, done) = mpsc::channel::<()>();
     if spinner.is_hidden() {
         let line = format!("build   {what}");
-        // The work matters more than its progress.
+        // If the thread cannot start, the work continues without this line.
         let _ = std::thread::Builder::new().spawn(move || {
             if done.recv_timeout(SLOW_STEP) == Err(RecvTimeoutError::Timeout) {
                 remark(line);

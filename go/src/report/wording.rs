@@ -1,5 +1,5 @@
-//! Gives the battery's texts the names of Go and of MIT's lab. It changes only names; `advice` has the
-//! hints that differ.
+//! Replaces the Rust names in the battery's texts with those of Go and of MIT's lab. Only names
+//! change here; `advice` replaces whole hints.
 
 use std::sync::LazyLock;
 
@@ -14,7 +14,7 @@ use super::lab_only::lab_only;
 use crate::build::Package;
 use crate::fields::{Mapping, is_wire_name};
 
-/// The methods of a server, which a text names in quotes.
+/// The Rust and Go names of a server's methods. They are replaced only where a text quotes them.
 const METHODS: [(&str, &str); 6] = [
     ("start", "Start"),
     ("state", "GetState"),
@@ -24,7 +24,7 @@ const METHODS: [(&str, &str); 6] = [
     ("save", "Save"),
 ];
 
-/// The same for a lock.
+/// The Rust and Go names of a lock's methods.
 const METHODS_OF_LOCK: [(&str, &str); 3] =
     [("acquire", "Acquire"), ("release", "Release"), ("make", "MakeLock")];
 
@@ -34,7 +34,7 @@ const OUTCOMES: [(&str, &str); 4] =
 
 const QUOTES: [char; 2] = ['`', '\''];
 
-/// The state of Figure 2.
+/// The state variables in Figure 2 of the paper, which Go writes in camel case.
 const VARIABLES: [&str; 6] =
     ["current_term", "voted_for", "commit_index", "last_applied", "next_index", "match_index"];
 
@@ -88,7 +88,8 @@ impl Wording<'_> {
             "snapshot_above" => "maxraftstate".to_owned(),
             _ if VARIABLES.contains(&word) => word.to_lower_camel_case(),
             _ if is_key || word.contains('_') => match self.mapping.go_name(word) {
-                // Only a shown value has the offset. A hint compares the solution's own indexes.
+                // Keep the offset only in a printed message, whose value includes it. A hint
+                // compares the solution's own indexes.
                 Some(name) if !is_key => {
                     name.trim_end_matches("+1").trim_end_matches("-1").to_owned()
                 }
@@ -102,7 +103,7 @@ impl Wording<'_> {
 
     pub(crate) fn failure(&self, test: &Test, original: &Failure) -> Failure {
         let mut failure = original.clone();
-        // The text of a minor failure is about points.
+        // The battery explains a minor failure in terms of points, but this command gives no score.
         if let Some(minor) = failure.minor.take() {
             let why = match minor.kind {
                 MinorKind::Scripted => {
@@ -119,6 +120,7 @@ impl Wording<'_> {
             hint.words = advice::in_go(hint).to_owned();
         }
         failure.change_sentences(|text| *text = self.text(text));
+        // The message and the frames of a panic are the user's own text, so restore them.
         if original.panicked_at.is_some() {
             let pairs = failure.facts.iter_mut().zip(&original.facts).skip(1);
             for (fact, users) in pairs.filter(|(it, _)| it.kind != FactKind::Setting) {

@@ -1,4 +1,5 @@
-//! Ctrl-C or SIGTERM only ends the runs, so that the command can print its summary.
+//! Catches Ctrl-C and SIGTERM. They end only the workers, so that the command can print its
+//! summary.
 
 use std::collections::BTreeSet;
 use std::io;
@@ -13,7 +14,7 @@ use rustix::process::{Pid, Signal, kill_process};
 use signal_hook::consts::{SIGINT, SIGTERM};
 use signal_hook::flag;
 
-/// The signal that has come, or 0.
+/// The signal that was received, or 0.
 static SIGNAL: LazyLock<Arc<AtomicUsize>> = LazyLock::new(Arc::default);
 static WORKERS: Mutex<BTreeSet<i32>> = Mutex::new(BTreeSet::new());
 
@@ -28,7 +29,8 @@ pub(crate) fn has_come() -> bool {
     SIGNAL.load(SeqCst) != 0
 }
 
-/// A terminal sends its signal to the workers too, but `kill` does not.
+/// Kills the workers if a signal was received. A terminal sends its signal to the workers too, but
+/// `kill` does not.
 pub(crate) fn pass_on() {
     if has_come() {
         for worker in WORKERS.lock().iter().copied().filter_map(Pid::from_raw) {
@@ -42,14 +44,15 @@ pub(super) fn wait_for(worker: Child) -> io::Result<Output> {
     WORKERS.lock().insert(id);
     let output = worker.wait_with_output();
     WORKERS.lock().remove(&id);
-    // The worker may get the signal first.
+    // The worker may get the signal before this process does.
     if let Ok(Some(signal @ (SIGINT | SIGTERM))) = output.as_ref().map(|it| it.status.signal()) {
         SIGNAL.store(signal as usize, SeqCst);
     }
     output
 }
 
-/// Ends the process by the signal, if one has come. So a shell also ends the loop around the command.
+/// Ends this process with the signal that it received, if any. A shell then also stops a loop
+/// around the command.
 pub(crate) fn finish() {
     if has_come() {
         let signal = SIGNAL.load(SeqCst) as i32;

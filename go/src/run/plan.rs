@@ -12,7 +12,7 @@ pub(super) const NO_MESSAGES: &str = "the test cannot read the messages that it 
 
 pub(crate) fn package_of(test: &Test) -> Package {
     match test.crates {
-        // The rules of the lock have this letter.
+        // The IDs of the lock's rules begin with D.
         [StudentCrate::KvSrv] if test.rules.iter().any(|rule| rule.starts_with('D')) => {
             Package::Lock
         }
@@ -24,7 +24,7 @@ pub(crate) fn package_of(test: &Test) -> Package {
     }
 }
 
-/// Why the solution has nothing that the tests of `package` could run.
+/// Returns the reason if the solution has no testable form of `package`.
 pub(crate) fn absence(package: Package, layout: &Layout, edition: Edition) -> Option<String> {
     if package.has_raft() && !layout.has(Package::Raft) {
         return Some("there is no folder raft or raft1".to_owned());
@@ -40,7 +40,7 @@ pub(crate) fn absence(package: Package, layout: &Layout, edition: Edition) -> Op
     }
 }
 
-/// The first part that this test builds on, if it is not written.
+/// Returns the reason to skip `test` if a part that it builds on is not written yet.
 pub(crate) fn unwritten_part(test: &Test, solution: &Description) -> Option<String> {
     let needed: &[&str] = match package_of(test) {
         Package::Raft if test.part == "2A" => &["2A"],
@@ -58,7 +58,7 @@ pub(crate) fn unwritten_part(test: &Test, solution: &Description) -> Option<Stri
     unwritten(needed, solution)
 }
 
-/// Why the sources alone rule this test out.
+/// Returns the reason if the sources alone rule out `test`.
 pub(crate) fn reason_to_skip(test: &Test, solution: &Description) -> Option<String> {
     if let Some(reason) = unwritten_part(test, solution) {
         return Some(reason);
@@ -88,7 +88,7 @@ fn unwritten(parts: &[&str], solution: &Description) -> Option<String> {
     })
 }
 
-/// Why no test can ask this package for snapshots.
+/// Returns the reason if no test can ask `package` for snapshots.
 pub(crate) fn lack_of_snapshots(package: Package, solution: &Description) -> Option<String> {
     match package {
         Package::Raft if !solution.has_snapshots => {
@@ -101,7 +101,7 @@ pub(crate) fn lack_of_snapshots(package: Package, solution: &Description) -> Opt
     }
 }
 
-/// Why the mapping rules this test out.
+/// Returns the reason if `test` needs message fields that the mapping lacks.
 pub(crate) fn unknown_fields(test: &Test, mapping: &Mapping) -> Option<String> {
     let message = match mapping.lacks().into_iter().find(|it| test.needs.contains(it))? {
         Capability::VoteFields => "RequestVote",

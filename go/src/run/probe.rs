@@ -1,7 +1,8 @@
-//! A calm run whose messages show what their fields mean. It judges nothing, so it needs no checkers.
+//! The probe: a short run of three servers, whose messages show what their fields mean. It gives no
+//! verdict, so it needs no checkers.
 //!
-//! In each round, a leader commits some commands. Then it is isolated, and the leader before it returns
-//! and catches up. So terms, indexes and server numbers soon differ from each other.
+//! In each round, a leader commits some commands. Then it is isolated, and the previous leader
+//! rejoins and catches up. So terms, indexes and server numbers soon differ from each other.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -16,14 +17,16 @@ use crate::adapter::Server;
 use crate::fields::{Observations, Repetition, Sample, ServerState, TICK};
 
 const COMMANDS_PER_ROUND: [usize; 5] = [7, 4, 5, 6, 3];
-/// It lies in the fourth round, so the server that returns in the last one needs the snapshot.
+/// This index lies in the fourth round, so the server that rejoins in the last round needs the
+/// snapshot.
 const SNAPSHOT_INDEX: u64 = 21;
 const SNAPSHOT: &[u8] = b"the probe's snapshot";
 const IDLE_TICKS: usize = 45;
 const TIMEOUT_TICKS: usize = 800;
 const SEEDS: [u64; 3] = [1, 2, 3];
 
-/// The observations of the run that got furthest. A bug of the solution may end a run early.
+/// Runs the probe, and returns the observations of the run that got furthest. A bug of the solution
+/// may end a run early, so this tries several seeds.
 pub(super) fn observe(has_snapshots: bool) -> Observations {
     let mut best = Observations::default();
     for seed in SEEDS {
@@ -54,9 +57,11 @@ struct Probe {
     persisters: [Arc<Persister>; 3],
     states: Mutex<[ServerState; 3]>,
     observed: Mutex<Observations>,
-    /// The server that has just returned. A bug in the votes could elect it, and its short log would end the run.
+    /// The server that has just rejoined. Its requests are dropped until there is a new leader.
+    /// Otherwise a bug in voting could elect it, and its short log would end the run.
     muted: Mutex<Option<usize>>,
-    /// A retry may have old values, so only the first of equal requests is a sample.
+    /// The requests so far. A retry may have old values, so only the first of equal requests is a
+    /// sample.
     known: Mutex<BTreeSet<(usize, usize, Vec<u8>)>>,
 }
 
@@ -92,7 +97,8 @@ impl Probe {
                 let given = command.clone();
                 let started = self.ask(leader, move |server| server.start(given))?.ok()?;
                 self.observed.lock().commands.insert(command, started);
-                // Entries that travel alone give more samples, and the others save time.
+                // Waiting makes an entry travel alone, which gives more samples. The other entries
+                // are not awaited, which saves time.
                 if number < 2 || number + 1 == count {
                     self.wait_until(|all| {
                         all.iter().all(|it| it.is_isolated || started.index <= it.applied)
@@ -135,7 +141,8 @@ impl Probe {
                 if has_snapshots
                     && matches!(message, ApplyMsg::Command { index: SNAPSHOT_INDEX, .. })
                 {
-                    // In its own thread, in case the solution sends on the channel under its lock.
+                    // `Snapshot` runs in its own thread, in case the solution holds its lock while
+                    // it sends on the apply channel.
                     let server = server.clone();
                     labrt::thread::spawn(move || {
                         server.snapshot(SNAPSHOT_INDEX, SNAPSHOT.to_vec())
@@ -152,7 +159,7 @@ impl Probe {
                 all.iter().filter(|server| !server.is_isolated).map(|server| server.term).max()?;
             all.iter().position(|it| it.is_leader && !it.is_isolated && it.term == term)
         };
-        // The server that returns still believes that it leads.
+        // The server that rejoins still believes that it leads, so give it time to step down.
         self.idle()?;
         self.wait_until(|all| leader(all).is_some())?;
         *self.muted.lock() = None;
@@ -160,7 +167,8 @@ impl Probe {
         leader(&*self.states.lock())
     }
 
-    /// The leader must refuse requests of the first term, which shows how a refusal looks.
+    /// Sends the first request of each method again, now with an outdated term. The receiver must
+    /// refuse it, which shows what a refusal looks like.
     fn repeat_old_requests(&self, leader: usize) {
         let mut old = self.observed.lock().samples.clone();
         let mut methods = BTreeSet::new();
@@ -173,8 +181,8 @@ impl Probe {
         }
     }
 
-    /// Shows the status codes for a known entry, for a heartbeat, and for a log that is too short.
-    /// It comes last, because the isolated server learns a new term.
+    /// Repeats requests to learn the status codes for a known entry, for a heartbeat, and for a log
+    /// that is too short. This must come last, because the isolated server learns a new term.
     fn repeat_recent_requests(&self, round: usize) -> Option<()> {
         let samples = self.observed.lock().samples.clone();
         let carries = |sample: &Sample, number| {

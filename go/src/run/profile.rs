@@ -1,4 +1,4 @@
-//! Where a run has spent its time.
+//! The CPU profile of a run: the functions of the solution in which it has spent its time.
 
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
@@ -21,7 +21,8 @@ pub(crate) struct Profile {
 }
 
 impl Profile {
-    /// A randomized test is long for every solution, because it has many trials.
+    /// The run's time divided by its trials. The total would mislead, because the many trials of a
+    /// randomized test are long for every solution.
     pub(crate) fn time_per_trial(&self) -> Duration {
         match self.test.approach {
             Approach::Random { trials } => self.time / trials.max(1),
@@ -33,7 +34,7 @@ impl Profile {
         SLOW <= self.time_per_trial()
     }
 
-    /// The share of a function includes the library calls in it.
+    /// Formats the profile for the report. A function's share includes its calls of libraries.
     pub(crate) fn in_lines(&self, statements: &[Statement]) -> Vec<String> {
         let mut by_function = BTreeMap::<_, Vec<(u32, u32)>>::new();
         let mut in_simulator = 0;

@@ -15,14 +15,14 @@ const LABS: [(char, &str); 4] = [
     ('4', "shardctrler and shardkv"),
 ];
 
-/// The tests that `names` select, or all for no name.
+/// The tests that `names` select, or all tests if `names` is empty.
 pub(crate) fn select(names: &[String], layout: &Layout) -> Vec<&'static Test> {
     let named = names.iter().flat_map(|name| preferred(tests_named(name), layout));
     let named = Vec::from_iter(named.map(|test| test.name));
     TESTS.iter().filter(|test| names.is_empty() || named.contains(&test.name)).collect()
 }
 
-/// `name` is a part, a full name, or a name without its part.
+/// The tests that match `name`, which is a part, a full name, or a name without its part.
 fn tests_named(name: &str) -> Vec<&'static Test> {
     let has_name = |test: &&Test| {
         test.name.split("::").chain([test.name]).any(|it| it.eq_ignore_ascii_case(name))
@@ -30,7 +30,8 @@ fn tests_named(name: &str) -> Vec<&'static Test> {
     TESTS.iter().filter(has_name).collect()
 }
 
-/// Scripts rely on a name such as `concurrent` to select a single test of lab 3, if the solution has that lab.
+/// Drops the matches in labs 1 and 4 if the solution has a match in lab 2 or 3. Scripts rely on a
+/// name such as `concurrent` to select a single test of lab 3.
 fn preferred(mut tests: Vec<&'static Test>, layout: &Layout) -> Vec<&'static Test> {
     let is_required = |test: &&Test| !package_of(test).is_optional();
     if tests.iter().any(|test| is_required(test) && layout.has(package_of(test))) {

@@ -1,4 +1,4 @@
-//! Starts workers for one compiled package, and reads their results.
+//! Starts worker processes for one compiled package, and reads their results.
 
 use std::io::{self, Write};
 use std::path::PathBuf;
@@ -40,7 +40,7 @@ pub(crate) enum RunResult {
 }
 
 impl Subject {
-    /// `folder` has the machine code.
+    /// Writes `spec` for the workers into `folder`, which also holds the machine code.
     pub(crate) fn new(spec: Spec, folder: TempDir) -> Result<Self, Error> {
         let subject = Self { spec, slowest: Mutex::default(), folder };
         let file = subject.spec_file();
@@ -57,6 +57,8 @@ impl Subject {
         self.folder.path().join("spec.json")
     }
 
+    /// Runs a worker process to its end. The worker runs the test in `order`, or the probe for
+    /// `None`.
     fn work(&self, order: Option<&Order>) -> Result<Output, Error> {
         let run = || {
             let mut command = Command::new(own_program()?);
@@ -83,7 +85,8 @@ impl Subject {
         if output.status.code() == Some(MACHINE.into()) {
             return Err(Error::machine(last_output(&output).join("\n")));
         }
-        // If the solution has brought the probe down, the tests will show how.
+        // If the solution has crashed the probe, infer the mapping from names and types alone. The
+        // tests will report the crash.
         let by_spelling = |_| Probed {
             mapping: infer(&self.spec.description.methods, &Observations::default()),
             saves_nothing: false,
@@ -131,7 +134,7 @@ impl Subject {
         let note = |text| Note::Runtime { words: text, occasion: String::new(), rule: None };
         finding.notes.extend(appendix.notes.into_iter().map(note));
         if let Some(failure) = &mut finding.failure {
-            // The functions help to tell causes apart.
+            // Quoting finds the function around each line, which helps to tell causes apart.
             failure.quote(|file| self.spec.description.read_source(file));
             let breach = Breach::of_failure(failure);
             // A test may also wait in vain for a message that it cannot recognise.
@@ -141,7 +144,8 @@ impl Subject {
             if has_missed_message || breach.is_some_and(Breach::is_unreadable) {
                 return Ok(RunResult::Skipped(NO_MESSAGES));
             }
-            // The battery takes this crate for a part of the submission.
+            // The battery treats this crate as part of the submission, and would blame the solution
+            // for a panic in it.
             let is_own_place = |place: &str| place.starts_with("src/") && place.contains(".rs:");
             if failure.panicked_at.as_deref().is_some_and(is_own_place) {
                 let facts = failure.facts.clone();
@@ -158,7 +162,7 @@ fn own_program() -> io::Result<PathBuf> {
 }
 
 fn order(test: &str, seed: u64) -> Order {
-    // Go code cannot reach the pipe of the record, so there is nothing for a nonce to prove.
+    // The nonce is empty: Go code cannot reach the record's pipe, so it cannot forge a record.
     Order::new(String::new(), test.to_owned(), Clock::Virtual, seed)
 }
 
@@ -176,6 +180,7 @@ fn own_failure(test: &str) -> Failure {
     Failure { means, ..failure.with_kind(FailureKind::LabError) }
 }
 
+/// The failure for a worker that has ended without a record.
 fn of_dead_worker(test: &str, output: &Output) -> Failure {
     let stuck = labrt_host::FailureKind::Stuck.title();
     if let Some(line) =
@@ -190,7 +195,8 @@ fn of_dead_worker(test: &str, output: &Output) -> Failure {
     let mut facts =
         vec![Fact::new(FactKind::Seen, format!("its process ended with {}", output.status))];
     let mut lines = last_output(output);
-    // With this code, the worker has given the reason. The summary shows only facts.
+    // With this exit code, the worker's last line is the reason. It becomes a fact, because the
+    // summary shows only facts.
     if output.status.code() == Some(FRAMEWORK_ERROR.into()) {
         facts.extend(lines.pop().map(|reason| Fact::new(FactKind::Seen, reason)));
     }

@@ -1,5 +1,5 @@
-//! The child process that runs Go code. With an order it is an ordinary battery, and without one it infers
-//! the field mapping.
+//! The worker: the child process that runs Go code. With an *order*, which names a test and a seed,
+//! it acts as an ordinary battery. Without one, it runs the probe and infers the field mapping.
 
 use std::collections::BTreeSet;
 use std::path::Path;
@@ -33,14 +33,16 @@ pub(super) struct Appendix {
 }
 
 impl Appendix {
-    /// A worker that has died has none.
+    /// Parses the last line of `stderr`. Returns an empty appendix if the worker died before
+    /// writing it.
     pub(super) fn read(stderr: &[u8]) -> Self {
         let text = String::from_utf8_lossy(stderr);
         serde_json::from_str(text.lines().last().unwrap_or_default()).unwrap_or_default()
     }
 }
 
-/// The battery would install a logger of its own, and show wasmtime's lines as the solution's.
+/// A logger that discards everything. Without it, the battery would install its own, and show
+/// wasmtime's log lines as the solution's.
 struct NoLogger;
 
 impl log::Log for NoLogger {

@@ -10,14 +10,16 @@ use super::{imports, inspection, wasi};
 
 /// The memory limit of each server.
 const MEMORY_BYTES_MAX: usize = 1 << 30;
-/// The largest test has eleven groups of five or seven servers.
+/// The number of instances in the pool. The largest test has eleven groups of five or seven
+/// servers.
 const INSTANCES_MAX: u32 = 80;
-/// Go's own limit for a stack must come first, because only that gives a traceback.
+/// The stack limit of wasmtime. A goroutine must reach Go's own limit first, because only that one
+/// gives a traceback.
 const STACK_BYTES: usize = 32 << 20;
-/// A restart clears this much of the old memory, which is faster than new page faults.
+/// A restart zeroes and reuses this much of the old memory, which is faster than new page faults.
 const RESIDENT_BYTES: usize = 8 << 20;
 
-/// Both give the same runs.
+/// A compiler of wasmtime. The choice changes the speed of a run, but not its events.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) enum Compiler {
     /// Compiles several times faster, and its code runs half as fast.
@@ -40,7 +42,7 @@ impl Compiler {
         config
     }
 
-    /// An engine that only compiles.
+    /// Returns an engine for compiling only, without a pool of instances.
     pub(crate) fn engine(self) -> Result<Engine> {
         Engine::new(&self.config())
     }

@@ -1,4 +1,5 @@
-//! The functions through which the overlay and the package `host` reach the lab.
+//! The host functions that the guest imports. The overlay of Go's runtime and the Go package `host`
+//! call them.
 
 use std::future::poll_fn;
 use std::task::Poll;
@@ -26,13 +27,14 @@ pub(super) fn add_to(linker: &mut Linker<State>) -> Result<()> {
     Ok(())
 }
 
-/// Ends the step. Returns the goroutine of the next one.
+/// Ends the current step with a request. Returns the goroutine that the next step must run.
 async fn suspend(
     mut caller: Caller<'_>,
     (op, argument, goroutine, place, next_timer): (u32, i64, u32, u32, i64),
 ) -> Result<Goroutine> {
     let request = Request::decode(op, argument).ok_or_else(|| Error::msg("an unknown request"))?;
     tell_lines(&mut caller)?;
+    // The first poll returns `Pending`, which ends `Instance::step`. The next step polls again.
     let mut has_waited = false;
     poll_fn(move |_| {
         let mut exchange = caller.data().exchange.lock();
@@ -60,6 +62,7 @@ fn notify(caller: Caller<'_>, kind: u32, goroutine: u32, place: u32) {
     });
 }
 
+/// Returns the guest's number for a source line, or 0 if reports should name the caller instead.
 fn place(mut caller: Caller<'_>, file: u32, length: u32, line: u32) -> Result<u32> {
     let (mut memory, state) = GuestMemory::with_state(&mut caller);
     let file = String::from_utf8_lossy(memory.slice(file, length)?);
@@ -96,6 +99,7 @@ fn number(caller: Caller<'_>, position: u32) -> i64 {
     caller.data().exchange.lock().input.number(position as usize)
 }
 
+/// Returns the length of a byte string of the input, and copies the bytes to `to` unless that is 0.
 fn bytes(mut caller: Caller<'_>, position: u32, to: u32) -> Result<u32> {
     let (mut memory, state) = GuestMemory::with_state(&mut caller);
     let exchange = state.exchange.lock();

@@ -1,5 +1,7 @@
-//! The imports through which the replay of a failure sees a server's fields, and the lines that have run.
-//! They are no requests: the goroutine goes on, and its lab thread takes no step.
+//! The imports through which the replay of a failure sees a server's fields, and the lines that
+//! have run. They are not requests: the goroutine continues, and its lab thread takes no step.
+//!
+//! A *mark* is a flag in the guest's memory that a statement sets when it runs.
 
 use labrt_host::watch::{Access, DESCRIPTION_BYTES_MAX, Undescribed};
 use labrt_host::{Place, dispatch};
@@ -7,9 +9,9 @@ use wasmtime::{Error, Linker, Result};
 
 use super::state::{Caller, GuestMemory, State};
 
-/// In the order of `guest/lab/inspection.go`.
+/// The kinds of access, in the order of the constants in `guest/lab/inspection.go`.
 const ACCESSES: [Access; 4] = [Access::Shows, Access::Writes, Access::HasWritten, Access::Releases];
-/// The guest has this many marks.
+/// The length of the guest's array of marks, `lab.Ran`.
 const MARKS_MAX: usize = 1 << 16;
 
 pub(super) fn add_to(linker: &mut Linker<State>) -> Result<()> {
@@ -20,7 +22,7 @@ pub(super) fn add_to(linker: &mut Linker<State>) -> Result<()> {
     Ok(())
 }
 
-/// Takes the address of the marks. Returns whether the run has an inspector.
+/// Stores the address of the guest's marks. Returns whether the run has an inspector.
 fn inspect(mut caller: Caller<'_>, marks: u32) -> u32 {
     let is_inspected = dispatch::engine().is_some_and(|engine| engine.is_inspected());
     caller.data_mut().marks = is_inspected.then_some(marks);
@@ -58,7 +60,8 @@ fn put_state(mut caller: Caller<'_>, text: u32, length: u32) -> Result<()> {
     Ok(())
 }
 
-/// Tells the inspector of the statements that have run since the last call, and clears their marks.
+/// Reports to the inspector the statements that have run since the last call, and clears their
+/// marks.
 pub(super) fn tell_lines(caller: &mut Caller<'_>) -> Result<()> {
     let (Some(marks), Some(engine)) = (caller.data().marks, dispatch::engine()) else {
         return Ok(());

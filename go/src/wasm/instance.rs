@@ -41,7 +41,7 @@ impl Instance {
         Self { main, exchange }
     }
 
-    /// Runs `goroutine` until its next request. There must be no step after the program has ended.
+    /// Runs `goroutine` until its next request. Must not be called after the program has ended.
     pub(crate) fn step(&mut self, goroutine: Goroutine, input: Values, now_nanos: u64) -> Step {
         let mut exchange = self.exchange.lock();
         exchange.next = goroutine;

@@ -1,4 +1,5 @@
-//! Runs a Go program in wasmtime, from one of its requests to the next. It knows no lab thread.
+//! Runs a Go program, the *guest*, in wasmtime. A *step* runs the guest until it makes a request of
+//! the host, such as a lock or a sleep. This module knows nothing about lab threads.
 
 mod engine;
 mod imports;

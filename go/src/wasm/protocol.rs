@@ -8,12 +8,12 @@ use labrt_host::{Operation, Place};
 /// The address of a goroutine in its instance.
 pub(crate) type Goroutine = u32;
 
-/// In the place of a goroutine: runs the timers that are due.
+/// A special `Goroutine` value, which tells the guest to run the timers that are due.
 pub(crate) const TIMERS: Goroutine = 0;
-/// In the place of a goroutine: starts one that serves a [`Call`].
+/// A special `Goroutine` value, which tells the guest to start a goroutine for a [`Call`].
 pub(crate) const NEW_GOROUTINE: Goroutine = 1;
 
-/// A function of the solution.
+/// A function of the solution that the host calls.
 #[derive(Clone, Copy)]
 pub(crate) enum Call {
     Handler,
@@ -75,26 +75,26 @@ pub(crate) enum Request {
     Idle,
     /// The goroutine has ended.
     Exit,
-    /// It waits until Go's runtime wakes it.
+    /// The goroutine waits until Go's runtime wakes it.
     Park {
         operation: Operation,
         is_apply: bool,
     },
     Sleep(Duration),
-    /// It is about to send on a channel.
+    /// The goroutine is about to send on a channel.
     Send {
         is_apply: bool,
     },
-    /// These three have the number of the mutex.
+    /// `Lock`, `TryLock` and `Unlock` carry the number of the mutex.
     Lock(usize, Operation),
     TryLock(usize, Operation),
     Unlock(usize, Operation),
-    /// A busy loop needs a pause, for this time in a row.
+    /// A busy loop needs a pause. The number counts the loop's consecutive pauses.
     Spin(u32),
-    /// With the number of the handle.
+    /// The goroutine calls the handle with this number, such as a `ClientEnd`.
     Rpc(usize),
     Save,
-    /// The codec asks how to write a field.
+    /// The guest's codec asks for the mapping of a message field.
     Field,
     /// A reply was decoded into a variable that has kept an old value.
     StaleReply,
@@ -138,18 +138,18 @@ pub(crate) struct Notification {
     pub(crate) place: Option<Place>,
 }
 
-/// The things that the guest has done since it got control.
+/// Everything that the guest has done in one step.
 #[derive(Default)]
 pub(crate) struct Step {
     pub(crate) goroutine: Goroutine,
     pub(crate) request: Request,
-    /// `None` if no line of the solution is on the stack.
+    /// The line of the request. `None` if no line of the solution is on the stack.
     pub(crate) place: Option<Place>,
     pub(crate) output: Values,
     pub(crate) notifications: Vec<Notification>,
     /// The moment of the run at which the next timer is due.
     pub(crate) next_timer: Option<u64>,
-    /// The end of what it has written to any file.
+    /// The guest's output to any file in this step. Of a long output, only the end is kept.
     pub(crate) printed: Vec<u8>,
     /// Why the program has ended, if it has.
     pub(crate) end: Option<wasmtime::Error>,

@@ -41,9 +41,9 @@ pub(super) fn unwatch() {
     *WATCHED.lock() = None;
 }
 
-/// Samples until the process ends.
+/// Starts a thread that takes samples until the process ends.
 pub(crate) fn start() {
-    // The run matters more than its profile.
+    // If the thread cannot start, the run continues without a profile.
     let _ = thread::Builder::new().spawn(|| {
         loop {
             thread::sleep(INTERVAL);

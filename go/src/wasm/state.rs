@@ -11,23 +11,25 @@ use wasmtime::{Error, Memory, Result};
 use super::protocol::{Goroutine, Step, Values};
 use super::sampler::Word;
 
-/// Go's runtime refuses a monotonic clock that begins at 0.
+/// The monotonic time at which a run begins. Go's runtime refuses a clock that begins at 0.
 pub(super) const BOOT_NANOS: u64 = 1_000_000_000;
 
 /// Everything that a program can learn about its machine.
 pub(crate) struct Environment {
-    /// As `NAME=value`.
+    /// The environment variables, as `NAME=value`.
     pub(crate) variables: &'static [String],
     /// The Unix time at which the run began.
     pub(crate) date_nanos: u64,
     pub(crate) random: ChaCha8Rng,
-    /// The place for a file and a line of the program. `None` if reports should name its caller.
+    /// Converts a file and a line of the program to a place. Returns `None` if reports should name
+    /// the caller instead.
     pub(crate) place: fn(&str, u32) -> Option<Place>,
     /// The lines of each statement. Only the replay of a failure needs them.
     pub(crate) statements: fn() -> &'static [Vec<Place>],
 }
 
-/// The running program borrows its store, so the caller of a step can only reach this part.
+/// The state that the imports share with the caller of a step. The caller cannot reach the rest of
+/// `State`, because the running program borrows the store.
 #[derive(Default)]
 pub(super) struct Exchange {
     pub(super) next: Goroutine,
@@ -41,11 +43,11 @@ pub(super) struct State {
     pub(super) environment: Environment,
     pub(super) exchange: Arc<Mutex<Exchange>>,
     pub(super) memory: Option<Memory>,
-    /// The guest numbers them from 1.
+    /// The source lines that the guest has looked up. The guest numbers them from 1.
     pub(super) places: Vec<Place>,
     /// The address of the statements' marks, if the run has an inspector.
     pub(super) marks: Option<u32>,
-    /// The run's number for the state of Raft, and for that of the service.
+    /// The inspector's number for each state that the guest shows: Raft's, and the service's.
     pub(super) state_numbers: BTreeMap<u32, usize>,
     pub(super) unread_hosts: &'static [u8],
 }
@@ -78,7 +80,7 @@ impl<'a> GuestMemory<'a> {
         Ok(())
     }
 
-    /// The address and the length in an `iovec`.
+    /// Reads the address and the length from the WASI `iovec` at this address.
     pub(super) fn buffer(&mut self, iovec: u32) -> Result<(u32, u32)> {
         let (address, length) = self.slice(iovec, 8)?.split_at(4);
         Ok((u32::from_le_bytes(address.try_into()?), u32::from_le_bytes(length.try_into()?)))

@@ -1,7 +1,8 @@
 //! A simulated machine behind WASI. No function here makes a system call.
 //!
-//! The clock is virtual, and random numbers come from the seed. The only file is `/etc/hosts`, but a program
-//! can open any other for writing: the text then counts as printed. Every other function fails.
+//! The clock is virtual, and random numbers come from the seed. The only file is `/etc/hosts`, but
+//! a program can open any other for writing: the text then counts as printed. A few functions, such
+//! as `fd_sync`, succeed without an effect, and all others fail.
 
 use std::io::Read;
 
@@ -23,7 +24,7 @@ const O_CREAT: u32 = 1;
 const RIGHT_TO_WRITE: u64 = 1 << 6;
 const CLOCK_REALTIME: u32 = 0;
 
-/// Go simulates listeners inside the program, but must be able to resolve their names.
+/// Go simulates network listeners inside the program, but needs this file to resolve `localhost`.
 const HOSTS_PATH: &[u8] = b"etc/hosts";
 const HOSTS: &[u8] = b"127.0.0.1 localhost\n";
 const EMPTY_FILESTAT: [u8; 64] = [0; 64];
@@ -33,6 +34,7 @@ const PRINTED_BYTES_KEPT: usize = 1 << 20;
 
 pub(super) fn add_to(linker: &mut Linker<State>, module: &Module) -> Result<()> {
     linker.allow_shadowing(true);
+    // First give each import a stub that returns a fixed code. The functions below shadow these.
     for import in module.imports().filter(|it| it.module() == WASI) {
         let Some(signature) = import.ty().func().cloned() else { continue };
         let code = match import.name() {
@@ -102,7 +104,7 @@ fn add_strings(
 }
 
 fn add_files(linker: &mut Linker<State>) -> Result<()> {
-    /// A folder whose name has one byte.
+    /// The WASI `prestat` of the root: a folder whose name, `/`, is one byte long.
     const ROOT: [u8; 8] = [0, 0, 0, 0, 1, 0, 0, 0];
     linker
         .func_wrap(WASI, "fd_prestat_get", |caller: Caller<'_>, fd: u32, to: u32| {
@@ -191,7 +193,7 @@ fn fd_write(
     Ok(SUCCESS)
 }
 
-/// A reading does not advance the time, so an added log line does not change the run.
+/// Reading the clock does not advance it, so an added log line does not change the run.
 fn clock_time_get(caller: Caller<'_>, clock: u32, _precision: u64, to: u32) -> Result<i32> {
     let state = caller.data();
     let start = if clock == CLOCK_REALTIME { state.environment.date_nanos } else { BOOT_NANOS };

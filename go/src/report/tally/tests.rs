@@ -1,4 +1,5 @@
-//! No exit code and no cause depends on a sentence of a failure.
+//! Tests of the grouping into causes. No exit code and no cause may depend on the text of a
+//! failure.
 
 use std::sync::Arc;
 
@@ -11,7 +12,8 @@ use labrt_host::RunConfig;
 
 use super::*;
 
-/// A server that sends nothing. It never leads, or it always says so and panics at its first command.
+/// A server that sends nothing. With `LEADS`, it claims to lead and panics at its first command.
+/// Otherwise it never leads.
 struct Silent<const LEADS: bool>;
 
 impl<const LEADS: bool> Raft for Silent<LEADS> {
