@@ -3,7 +3,7 @@ package guest
 
 import "embed"
 
-// Sources has their files.
+// Sources holds the source files of the guest packages.
 //
 //go:embed codec host lab labgob labrpc state
 var Sources embed.FS

@@ -6,7 +6,8 @@ import (
 	"raftlab/source"
 )
 
-// A hook edits one declaration of the standard library. It returns the number of places that it has changed.
+// A hook edits one declaration of the standard library. Its apply returns the number of places that
+// it has changed.
 type hook struct {
 	declaration string
 	apply       func(*source.File, ast.Node) int
@@ -25,7 +26,7 @@ var hooks = map[string][]hook{
 	"runtime/time.go":        {{"timeSleep", prepend("if labOnSleep(ns) { return }")}},
 	"runtime/chan.go":        {{"chansend", prepend("labOnChanSend(c, block)")}},
 	"runtime/select.go":      {{"selectgo", redirect("cheaprandn", "labSelectRand")}},
-	// No signal comes, and the goroutine that waits for one would spin.
+	// Notify does nothing: no signal ever arrives, and the goroutine that waits for one would spin.
 	"os/signal/signal.go":  {{"Notify", prepend("if c != nil { return }")}},
 	"encoding/gob/type.go": {{"userType", redirect("validUserType", "labUserType")}},
 	"encoding/gob/encoder.go": {

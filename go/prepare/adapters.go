@@ -113,7 +113,7 @@ func (s *solution) namesForRaft(a *api) map[string]any {
 	return names
 }
 
-// lineOf returns a number for the first line of a constructor, like that of a statement.
+// lineOf registers the first line of a constructor as a statement, and returns its number.
 func (s *solution) lineOf(p *pkg, constructor string) int {
 	f, decl := s.declaration(p.types.Scope().Lookup(constructor).(*types.Func))
 	if decl == nil {
@@ -122,8 +122,9 @@ func (s *solution) lineOf(p *pkg, constructor string) int {
 	return s.addStatement(f, decl.Pos(), decl.Pos())
 }
 
-// needsCondInstall reports whether the service must call CondInstallSnapshot. A Raft may also call it
-// itself, or have kept it from an earlier edition, so its own tester decides if there is one.
+// needsCondInstall reports whether the service must call CondInstallSnapshot. A Raft may also call
+// the method itself, or have kept it from an earlier edition. So the solution's own tester decides,
+// if there is one.
 func (s *solution) needsCondInstall(a *api) bool {
 	function := method(a.raft, "CondInstallSnapshot")
 	if !endsWithBytes(function, 3) {
@@ -140,8 +141,8 @@ func (s *solution) hasOldApplyMsg(a *api) bool {
 	return member(a.applyMsg, "CommandIndex") == nil || s.testerMentions("UseSnapshot") && !s.testerMentions("CommandIndex")
 }
 
-// receivesBeforeMake reports whether the tester starts its goroutine for the apply channel first. That
-// changed during the course of 2021.
+// receivesBeforeMake reports whether the tester starts to receive from the apply channel before it
+// calls Make. MIT changed that order during the course of 2021.
 func (s *solution) receivesBeforeMake(a *api) bool {
 	constructor := s.raft.types.Scope().Lookup("Make")
 	for _, f := range s.raft.files {

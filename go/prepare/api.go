@@ -49,7 +49,8 @@ func (s *solution) findRaft(a *api) error {
 	return s.findStorage(a)
 }
 
-// findStorage looks into the solution's own Persister, which may have additional methods.
+// findStorage finds the two fields of the Persister, and the methods that write them. It reads the
+// solution's own Persister, which may have additional methods.
 func (s *solution) findStorage(a *api) error {
 	fieldBehind := func(reader string) types.Object {
 		if _, decl := s.declaration(method(a.persister, reader)); decl != nil {
@@ -138,7 +139,7 @@ func signatureOf(p *pkg, name string, paramCount int) *types.Signature {
 
 func paramsOf(function *types.Func) *types.Tuple { return function.Type().(*types.Signature).Params() }
 
-// member returns nil if the type lacks it, or if there is no type.
+// member returns the field or method with this name, or nil if the type lacks it or is nil.
 func member(of *types.Named, name string) types.Object {
 	if of == nil {
 		return nil

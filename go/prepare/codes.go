@@ -10,12 +10,14 @@ import (
 	"raftlab/source"
 )
 
-// code is a constant that a field of a reply can have, such as ErrOldTerm. A literal is its own name.
+// code is a status code: a constant that a field of a reply can hold, such as ErrOldTerm. The name
+// of a literal is its source text.
 type code struct {
 	Name string `json:"name"`
 	// An int64 or a string.
 	Value any `json:"value"`
-	// The conditions and cases that test for it, by their positions. Codes with the same ones mean the same.
+	// The positions of the conditions and cases that test for this code. Codes with equal Tests
+	// mean the same.
 	Tests []token.Pos `json:"tests,omitempty"`
 }
 
@@ -57,7 +59,8 @@ func (s *solution) codesOf(field *types.Var) (codes []code) {
 	return codes
 }
 
-// testsOf returns the Tests of each value of a field.
+// testsOf returns, for each value of a field, the positions of the conditions and cases that test
+// for it.
 func (s *solution) testsOf(field *types.Var) map[any][]token.Pos {
 	tests := map[any][]token.Pos{}
 	add := func(test ast.Node, expressions []ast.Expr) {
@@ -86,7 +89,8 @@ func (s *solution) testsOf(field *types.Var) map[any][]token.Pos {
 	return tests
 }
 
-// isField also accepts any other variable of the field's own type, such as the receiver of `isOK()`.
+// isField reports whether expression names field. It also accepts any other variable of the field's
+// named type, such as the receiver of `isOK()`.
 func (s *solution) isField(expression ast.Expr, field *types.Var) bool {
 	variable, isVariable := s.objectOf(expression).(*types.Var)
 	if !isVariable || variable.IsField() {
@@ -125,7 +129,7 @@ func (s *solution) valuesOf(field *types.Var, root ast.Node) (values []ast.Expr)
 	return values
 }
 
-// objectOf returns the meaning of `name` or `x.name`, and nil for any other expression.
+// objectOf returns the object that `name` or `x.name` refers to, and nil for any other expression.
 func (s *solution) objectOf(expression ast.Expr) types.Object {
 	switch expression := ast.Unparen(expression).(type) {
 	case *ast.Ident:

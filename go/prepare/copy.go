@@ -11,7 +11,8 @@ import (
 	"strings"
 )
 
-// Errors and tracebacks name each file of the solution by its path below this. See src/build/description.rs.
+// sourceRoot is the prefix of the solution's files in errors and tracebacks. See
+// src/build/description.rs.
 const sourceRoot = "/course/src/"
 
 // copyInto adds the rewritten files and those that they embed, by their paths in the workspace.
@@ -20,7 +21,8 @@ func (s *solution) copyInto(files map[string][]byte) error {
 		language := s.module.languageOf(p.folder)
 		for _, f := range p.files {
 			if !f.isDropped {
-				// Go must not select the files again, by an ending such as _linux or _test.
+				// Replace the underscores, so that Go does not filter the files again by a suffix
+				// such as _linux or _test.
 				name := strings.ReplaceAll(path.Base(f.name), "_", "--")
 				files[path.Join(p.path, name)] = f.copy(language)
 			}
@@ -32,8 +34,8 @@ func (s *solution) copyInto(files map[string][]byte) error {
 	return nil
 }
 
-// copy returns the file with its edits, and without its build constraints. language is the version of its
-// module, or "" for that of the solution.
+// copy returns the file with its edits, and without its build constraints. language is the Go
+// version of the file's module, or "" if that module is the solution's.
 func (f *file) copy(language string) []byte {
 	for _, group := range f.Syntax.Comments {
 		for _, comment := range group.List {
@@ -60,7 +62,7 @@ func (s *solution) copyEmbedded(p *pkg, files map[string][]byte) error {
 		}
 		return err
 	}
-	// The build reports each error of the package or of a pattern.
+	// Errors in the package or in a pattern are ignored here, because the build reports them.
 	imported, _ := s.platform.ImportDir(p.folder, 0)
 	for _, pattern := range imported.EmbedPatterns {
 		matches, _ := fs.Glob(folder, strings.TrimPrefix(pattern, "all:"))

@@ -52,7 +52,8 @@ func (s *solution) describe(a *api) *description {
 	return d
 }
 
-// edition returns the year of the course. Where they can, the adapters look at the methods instead.
+// edition infers the year of the course. Where possible, the adapters check for a method instead of
+// relying on the year.
 func (s *solution) edition(a *api) int {
 	if a.raft == nil {
 		if s.testerType("TesterClnt") != nil {
@@ -88,7 +89,7 @@ func (s *solution) testerMentions(name string) bool {
 }
 
 // wrappers returns the first and last lines of the functions that only lock, call, save or log.
-// Their callers say more in a report.
+// Reports name the callers of these functions, which is more informative.
 func (s *solution) wrappers(f *file, a *api) [][2]int {
 	const statementsMax = 3
 	lines := [][2]int{}
@@ -121,7 +122,7 @@ func isStraight(function *ast.FuncDecl) bool {
 	return len(source.All[*ast.ForStmt](function))+len(source.All[*ast.GoStmt](function)) == 0
 }
 
-// environment returns the names of the variables that the solution reads, as far as they are constant.
+// environment returns the environment variables that f reads by a constant name.
 func (s *solution) environment(f *file) []string {
 	var names []string
 	if slices.ContainsFunc(s.uses(f.Syntax), isFrom("os", "UserHomeDir", "UserCacheDir", "UserConfigDir")) {

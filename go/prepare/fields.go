@@ -12,7 +12,7 @@ import (
 	"raftlab/source"
 )
 
-// The numbers of a server's states, as in guest/lab.
+// The two states that a server can show, numbered as OfRaft and OfService in guest/lab.
 const (
 	ofRaft = iota
 	ofService
@@ -119,10 +119,11 @@ func (f *serverFields) changedByCalls(expressions ...ast.Expr) (targets []ast.Ex
 	return targets
 }
 
-// Each loop of a solution asks with atomic.LoadInt32 whether it was killed.
+// isRead reports whether a function only reads through its pointer. Each loop of a solution calls
+// atomic.LoadInt32 to check for Kill, which must not count as a write.
 func isRead(function string) bool { return strings.HasPrefix(function, "Load") }
 
-// ownerOf returns the outermost field in a path such as `rf.log[i].Term`.
+// ownerOf returns the owner of the first server field in a path, such as `log` in `rf.log[i].Term`.
 func (f *serverFields) ownerOf(path ast.Expr) (fieldOwner, bool) {
 	switch path := path.(type) {
 	case *ast.SelectorExpr:
@@ -143,8 +144,8 @@ func (f *serverFields) ownerOf(path ast.Expr) (fieldOwner, bool) {
 	return fieldOwner{}, false
 }
 
-// constants returns the names of the values of fields such as a role. These are the fields that the
-// solution compares with two or more integer constants, or assigns them.
+// constants returns the named values of enum-like fields, such as Raft's role. A field counts if
+// the solution assigns it, or compares it with, two or more different integer constants.
 func (f *serverFields) constants() []state.Constant {
 	var all []state.Constant
 	add := func(field, value ast.Expr) {

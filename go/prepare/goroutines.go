@@ -8,8 +8,8 @@ import (
 	"raftlab/source"
 )
 
-// goroutineNames returns a name for the goroutines that each line starts, by "file:line". It is that of
-// their function, as in a traceback.
+// goroutineNames returns a name for the goroutines that each go statement starts, by "file:line".
+// The name is that of the goroutine's function, as in a traceback.
 func (s *solution) goroutineNames(f *file) map[string]string {
 	names := map[string]string{}
 	for _, function := range f.functions() {

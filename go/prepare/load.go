@@ -26,18 +26,18 @@ type solution struct {
 	root   string
 	goroot string
 	module *module
-	// Its build tags select the files.
+	// The platform whose build tags select the files.
 	platform build.Context
 	fset     *token.FileSet
 	info     *types.Info
-	// Each comes after those that it imports.
+	// Each package comes after those that it imports.
 	packages []*pkg
-	// Lab 1 has none.
+	// The Raft package, or nil in lab 1.
 	raft *pkg
-	// The one under test is the last.
+	// The service under test is the last one.
 	services []*service
 	byPath   map[string]*pkg
-	// The rewritten files name them by their places in this list.
+	// The rewritten files identify each statement by its index in this list.
 	statements []statement
 	stubs      stubs
 	// The method whose calls go to the battery's controller.
@@ -45,7 +45,7 @@ type solution struct {
 }
 
 type pkg struct {
-	// Its import path in the copy.
+	// The package's import path in the rewritten copy.
 	path   string
 	folder string
 	files  []*file
@@ -54,10 +54,10 @@ type pkg struct {
 
 type file struct {
 	*source.File
-	// Its path from the root.
+	// The file's path from the root.
 	name     string
 	isTester bool
-	// Whether the copy does not need it.
+	// Whether the file is left out of the copy.
 	isDropped bool
 	// The path in the copy for each of its imports.
 	imports map[*ast.ImportSpec]string
@@ -187,7 +187,8 @@ func (s *solution) parseFiles(p *pkg) (err error) {
 			p.files = append(p.files, f)
 		}
 	}
-	// If both declare a name, the error then belongs to the tester, and does not count.
+	// The tester's files come last. If the solution and the tester declare the same name, the type
+	// checker then reports the error in the tester, where it is ignored.
 	p.files = append(p.files, testerFiles...)
 	return nil
 }
@@ -204,7 +205,8 @@ func (p *pkg) ownFiles() []*file {
 	return slices.DeleteFunc(slices.Clone(p.files), func(f *file) bool { return f.isTester })
 }
 
-// isLibrary reports whether the user has not written it. Reports show neither its locks nor its lines.
+// isLibrary reports whether the package is not the user's own code. Reports show neither its locks
+// nor its lines.
 func (p *pkg) isLibrary() bool {
 	base := path.Base(p.path)
 	return base == "labgob" || isTesterFolder(p.path) || strings.Contains(p.path, "/vendored/")
@@ -267,7 +269,8 @@ func (s *solution) checkPackage(p *pkg, external types.Importer) (messages []str
 			return nil, fmt.Errorf("import cycle")
 		}),
 		Error: func(err error) {
-			// The compiler reports soft errors, and a tab begins the continuation of another one.
+			// Skip soft errors, which the compiler reports later, and messages that begin with a
+			// tab, which continue an earlier error.
 			if e, ok := err.(types.Error); ok && !e.Soft && !strings.HasPrefix(e.Msg, "\t") {
 				if slices.ContainsFunc(p.ownFiles(), func(f *file) bool { return f.has(e.Pos) && !s.isMissingAt(f, e.Pos) }) {
 					messages = append(messages, e.Error())
@@ -317,7 +320,7 @@ func (s *solution) uses(node ast.Node) []types.Object {
 	return objects
 }
 
-// isFrom returns a test for the objects of a package that have one of these names.
+// isFrom returns a predicate that matches the objects of a package that have one of these names.
 func isFrom(packagePath string, names ...string) func(types.Object) bool {
 	return func(o types.Object) bool {
 		return o != nil && o.Pkg() != nil && o.Pkg().Path() == packagePath && slices.Contains(names, o.Name())

@@ -22,7 +22,8 @@ type layout struct {
 	Folders []string `json:"folders,omitempty"`
 }
 
-// locate finds the solution at or below folder, or the one that folder is a service of.
+// locate finds the solution at or below folder. If folder is a service, it finds the solution
+// around it.
 func locate(folder string) (*layout, error) {
 	for _, kind := range serviceKinds {
 		for _, name := range kind.folders {
@@ -72,7 +73,7 @@ func locateRaft(folder string) (string, error) {
 	isBoth := func(folder string) bool { return isNamedRaft(folder) && declaresMake(folder) }
 	for _, fits := range []func(string) bool{isBoth, isNamedRaft, declaresMake} {
 		found := nearest(folder, fits)
-		// Since 2025, a folder `raft` is a leftover.
+		// Prefer `raft1` to a `raft` next to it, which is a leftover in the editions since 2025.
 		if len(found) == 1 || len(found) == 2 && found[1] == found[0]+"1" {
 			return found[len(found)-1], nil
 		}
@@ -83,6 +84,8 @@ func locateRaft(folder string) (string, error) {
 	return "", nil
 }
 
+// nearest searches breadth-first from folder, and returns the matches at the first depth that has
+// any.
 func nearest(folder string, fits func(string) bool) (found []string) {
 	level := []string{folder}
 	for depth := 0; depth <= searchDepth && found == nil; depth++ {

@@ -9,15 +9,16 @@ import (
 	"raftlab/source"
 )
 
-// loopRewriter gives each loop a lab.Loop, which notices if it polls without a wait. A range always
-// ends or waits.
+// loopRewriter gives each loop a lab.Loop, which notices if the loop polls without a wait. A range
+// loop needs none, because it always ends or waits.
 type loopRewriter struct {
 	*solution
 	count int
 }
 
-// rewrite changes the loops below root. block is the beginning of the innermost body of a function or loop.
-// A variable there is new for each execution of a loop, and no goto jumps over it.
+// rewrite instruments the loops below root. Their lab.Loop variables are declared at block, the
+// start of the innermost body of a function or loop. A variable there is new for each execution of
+// the loop, and no goto jumps over it.
 func (r *loopRewriter) rewrite(f *file, root ast.Node, block token.Pos) {
 	ast.Inspect(root, func(node ast.Node) bool {
 		var body *ast.BlockStmt
@@ -41,7 +42,7 @@ func (r *loopRewriter) rewrite(f *file, root ast.Node, block token.Pos) {
 	})
 }
 
-// A goto that jumps back is a loop too.
+// watchGotos instruments each goto that jumps back, which is a loop too.
 func (r *loopRewriter) watchGotos(f *file, function *ast.BlockStmt) {
 	if function == nil {
 		return
@@ -63,6 +64,7 @@ func (r *loopRewriter) watch(f *file, declaration, iteration token.Pos, cost str
 	f.Insert(iteration, fmt.Sprintf("_loop%d.Next(%[1]d, _lab.%s);", r.count, cost))
 }
 
+// costOf returns the name of the constant in guest/lab for the cost of one iteration.
 func (r *loopRewriter) costOf(loop *ast.ForStmt) string {
 	for _, statement := range append([]ast.Stmt{loop.Post}, loop.Body.List...) {
 		if receives(statement) || loop.Cond != nil && r.steps(statement, loop.Cond) {
@@ -90,7 +92,7 @@ func (r *loopRewriter) steps(statement ast.Stmt, condition ast.Expr) bool {
 	return len(path) > 0 && slices.Contains(r.uses(condition), path[len(path)-1])
 }
 
-// receives reports whether the statement needs a message to go on.
+// receives reports whether the statement blocks until a channel is ready.
 func receives(statement ast.Stmt) bool {
 	switch statement := statement.(type) {
 	case *ast.SelectStmt:

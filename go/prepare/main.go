@@ -49,6 +49,8 @@ func main() {
 	}
 }
 
+// prepare compiles the package with this machine's build tags, and with those of WASI if that
+// fails.
 func prepare(found *layout, name, work string) (*description, error) {
 	described, err := compile(found, name, work, build.Default)
 	var failure *problem

@@ -55,7 +55,7 @@ func (s *solution) addFields(m *rpcMethod, parent string, of types.Type, depth i
 	}
 }
 
-// kindOf also returns the type whose fields continue the path.
+// kindOf returns the kind of a field of type t, and the type whose fields continue the path.
 func kindOf(t types.Type) (string, types.Type) {
 	switch under := pointee(t).Underlying().(type) {
 	case *types.Basic:

@@ -11,7 +11,8 @@ import (
 )
 
 const (
-	// The module of the rewritten copy. gob saves it with each command, so it is as short as the course's.
+	// The module name of the rewritten copy. gob saves the name with each command, so it is as
+	// short as the course's.
 	copyModule = "course"
 	labPath    = "raftlab/guest/lab"
 	labgobPath = "raftlab/guest/labgob"
@@ -80,7 +81,8 @@ func (m *module) addWorkspace() {
 
 var vendoredLanguage = regexp.MustCompile(`^## .*\bgo (1[0-9.]+)`)
 
-// languageOf returns the Go version of a package that another module has, and "" for one of m.
+// languageOf returns the Go version of the package in folder if it belongs to another module, and
+// "" if it belongs to m.
 func (m *module) languageOf(folder string) string {
 	vendor := filepath.Join(m.folder, "vendor")
 	if importPath, isVendored := strings.CutPrefix(folder, vendor+"/"); isVendored {
@@ -128,7 +130,7 @@ func (s *solution) folderOf(importPath, importer string) string {
 			candidates = append(candidates, filepath.Join(m.folder, replace.New.Path, rest))
 		}
 	}
-	// In a GOPATH, or if go.mod is lost, only the end of the path tells the folder.
+	// In a GOPATH, or without a go.mod, only a suffix of the import path identifies the folder.
 	for rest := importPath; rest != "" && !m.requires(importPath); _, rest, _ = strings.Cut(rest, "/") {
 		candidates = append(candidates, filepath.Join(s.root, rest))
 	}

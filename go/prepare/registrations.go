@@ -9,8 +9,9 @@ import (
 	"raftlab/source"
 )
 
-// registerEarly repeats the constructors' calls of Register when the program starts. The course's tests have
-// only one process, so gob knows these types before a restarted server decodes its log.
+// registerEarly repeats the constructors' calls of gob's Register in init functions. The course's
+// tests run in one process, so there gob already knows these types when a restarted server decodes
+// its log.
 func (s *solution) registerEarly() {
 	for _, function := range s.reachableFrom(s.constructors()) {
 		f, decl := s.declaration(function)
@@ -32,7 +33,7 @@ func (s *solution) constructors() (functions []types.Object) {
 	return functions
 }
 
-// reachableFrom returns the user's functions among these objects, and all that they name in turn.
+// reachableFrom returns the user's functions in queue, and those that they refer to, transitively.
 func (s *solution) reachableFrom(queue []types.Object) (functions []*types.Func) {
 	for ; len(queue) > 0; queue = queue[1:] {
 		function, isFunction := queue[0].(*types.Func)
@@ -59,7 +60,8 @@ func (s *solution) isRegistration(call *ast.CallExpr) bool {
 	return slices.Contains([]string{"gob", "labgob"}, path.Base(called.Pkg().Path()))
 }
 
-// needsFunction reports whether a name is anything but a package, a builtin or a global type.
+// needsFunction reports whether o is anything but a package, a builtin or a global type. A call
+// that uses such a name is not copied out of its function.
 func needsFunction(o types.Object) bool {
 	if _, isPackage := o.(*types.PkgName); isPackage || o.Pkg() == nil {
 		return false

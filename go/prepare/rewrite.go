@@ -45,7 +45,8 @@ func (s *solution) replaceStandardNames(f *file, a *api) {
 			return !a.isPersister(s.info.Defs[node.Name])
 		case *ast.SelectorExpr:
 			object := s.info.Uses[node.Sel]
-			// The declaration at the end keeps the import in use.
+			// Each replacement adds a declaration at the end of the file, so that the import stays
+			// in use.
 			if isFrom("sync", "Mutex", "RWMutex")(object) {
 				f.Replace(node.X, "_lab")
 				f.Insert(f.Syntax.FileEnd, "var _ *"+f.Text(node)+"\n")

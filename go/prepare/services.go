@@ -11,13 +11,13 @@ import (
 type serviceKind struct {
 	// The name on the command line, and that of its template.
 	name string
-	// Its folder in each edition, the latest first.
+	// The names of the service's folder in the editions, the latest first.
 	folders     []string
 	constructor string
-	// The parameters that the constructor has at least.
+	// The parameters that the constructor must have. It may have more.
 	params  []string
 	hasRaft bool
-	// The service that it needs in the same program.
+	// Another service that this one needs in the same program.
 	base *serviceKind
 }
 
@@ -49,11 +49,11 @@ var (
 // The package with the messages and the errors of kvsrv1.
 const rpcFolder = "kvsrv1/rpc"
 
-// service is a loaded package of one of these kinds.
+// service is a loaded package of one of the serviceKinds.
 type service struct {
 	*pkg
 	kind *serviceKind
-	// A lock has no server.
+	// The server's type. It is nil for the lock.
 	server *types.Named
 	// The path from the server to its Raft, if it has one.
 	raftField string
@@ -84,7 +84,7 @@ func (s *solution) loadService(kind *serviceKind) error {
 	return err
 }
 
-// service returns nil if this kind is not loaded.
+// service returns the loaded service of this kind, or nil.
 func (s *solution) service(kind *serviceKind) *service {
 	for _, candidate := range s.services {
 		if candidate.kind == kind {
@@ -94,7 +94,7 @@ func (s *solution) service(kind *serviceKind) *service {
 	return nil
 }
 
-// findServer sets the fields that need the type checker.
+// findServer sets v.server and v.raftField, which need the results of the type checker.
 func (v *service) findServer(a *api) error {
 	missing := problemf("interface", "package %s has no `%s(%s)`", v.types.Name(), v.kind.constructor, strings.Join(v.kind.params, ", "))
 	constructor := signatureOf(v.pkg, v.kind.constructor, len(v.kind.params))
@@ -135,7 +135,8 @@ func raftFieldOf(server, raft *types.Named) string {
 	return path
 }
 
-// redirectQueries lets the clerks that shardkv makes ask the battery's controller, which a test can script.
+// redirectQueries rewrites the controller's Query, so that a clerk made by shardkv asks the
+// battery's controller, which a test can script.
 func (s *solution) redirectQueries() error {
 	controller := s.service(shardctrler)
 	missing := problemf("interface", "package %s has no `MakeClerk(servers)` whose clerk has `Query(num)`", controller.types.Name())

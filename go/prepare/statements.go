@@ -17,7 +17,8 @@ const (
 	linesMax = 4
 )
 
-// statement has the lines that a mark stands for.
+// statement is the range of lines that a mark stands for. A mark is a flag in lab.Ran that the
+// statement sets when it runs.
 type statement struct {
 	File     string `json:"file"`
 	First    int    `json:"first"`
@@ -25,7 +26,7 @@ type statement struct {
 	Function string `json:"function"`
 }
 
-// addStatement returns the number for the lines between two positions.
+// addStatement registers the lines between two positions as a statement, and returns its number.
 func (s *solution) addStatement(f *file, from, to token.Pos) int {
 	first := s.fset.Position(from).Line
 	last := min(s.fset.Position(to).Line, first+linesMax-1)
@@ -113,8 +114,8 @@ func (r *statementRewriter) rewriteList(list []ast.Stmt) {
 	}
 }
 
-// showToSampler lets the time count for s until the next statement begins. A getter is left out, or it
-// would get the time of the call that its result goes to.
+// showToSampler makes the profiler attribute time to s until the next statement begins. A return
+// without a call is left out, or a getter would get the time of the call that uses its result.
 func (r *statementRewriter) showToSampler(s ast.Stmt, number int) {
 	isFunction := func(o types.Object) bool {
 		_, is := o.(*types.Func)
@@ -125,7 +126,8 @@ func (r *statementRewriter) showToSampler(s ast.Stmt, number int) {
 	}
 }
 
-// endOfHead returns the beginning of the first block in a statement, whose lines have their own marks.
+// endOfHead returns the start of the first block in s, or the end of s if it has no block. The
+// lines in a block have their own marks.
 func endOfHead(s ast.Stmt) token.Pos {
 	if blocks := source.All[*ast.BlockStmt](s); len(blocks) > 0 {
 		return blocks[0].Lbrace
@@ -133,7 +135,8 @@ func endOfHead(s ast.Stmt) token.Pos {
 	return s.End()
 }
 
-// isPrint reports whether the statement only logs. It would make a report longer, and explain nothing.
+// isPrint reports whether the statement only logs. Such a statement gets no mark, because it would
+// lengthen a report and explain nothing.
 func (s *solution) isPrint(statement ast.Stmt) bool {
 	expression, isExpression := statement.(*ast.ExprStmt)
 	if !isExpression {

@@ -10,7 +10,8 @@ import (
 	"raftlab/source"
 )
 
-// The names of the course's labrpc that only a tester needs. Ours lacks them.
+// networkNames are the names in the course's labrpc that only a tester needs. guest/labrpc lacks
+// them.
 var networkNames = []string{"Network", "Server", "Service", "MakeNetwork", "MakeServer", "MakeService"}
 
 // isMissing reports whether a name is in a package that the copy lacks: the course's network, or one that
@@ -39,8 +40,9 @@ func (s *solution) isMissingAt(f *file, pos token.Pos) bool {
 // stubs has the text that replaces each node that cannot be compiled without the course's tester.
 type stubs map[ast.Node]string
 
-// findStubs lets a helper name the tester's types. A missing type becomes an empty struct, and a
-// function that works with one loses its body. Only the course's tests can call such a function.
+// findStubs returns the replacements that let a helper compile although it names the tester's
+// types. A missing type becomes an empty struct, and a function that works with one loses its body.
+// Only the course's tests can call such a function.
 func (s *solution) findStubs() stubs {
 	found := stubs{}
 	hasMissingType := map[types.Object]bool{}
@@ -49,7 +51,7 @@ func (s *solution) findStubs() stubs {
 			found[name] = "struct{}"
 		}
 		for _, field := range source.All[*ast.Field](f.Syntax) {
-			// An embedded type needs a name.
+			// An embedded field needs a name once its type becomes an anonymous struct.
 			if missing := s.missingIn(f, field.Type); len(missing) > 0 && isEmbedded(f, field) {
 				found[field.Type] = missing[0].Sel.Name + " struct{}"
 			}

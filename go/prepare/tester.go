@@ -13,9 +13,9 @@ import (
 
 // The packages of the tester since 2025.
 const (
-	// It has the Persister, and the Clnt through which a clerk calls.
+	// This package has the Persister, and the Clnt through which a clerk calls.
 	testerFolder = "tester1"
-	// It has the interface of a clerk.
+	// This package has the interface of a clerk.
 	kvTesterFolder = "kvtest1"
 )
 
@@ -33,8 +33,9 @@ func (s *solution) testerType(name string) *types.Named {
 	return nil
 }
 
-// isTester reports whether a file belongs to the course's tester. Several of these are no _test files,
-// and a solution may have a config.go or a server.go of its own.
+// isTester reports whether a file belongs to the course's tester. The name alone cannot tell:
+// several tester files do not end in _test.go, and a solution may have its own config.go or
+// server.go.
 func isTester(f *file) bool {
 	if strings.HasSuffix(f.name, "_test.go") || isTesterFolder(path.Dir(f.name)) {
 		return true

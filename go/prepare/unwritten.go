@@ -70,8 +70,8 @@ func (s *solution) addUnwrittenService(v *service, parts map[string]string) {
 	}
 }
 
-// usesFrom returns the objects that a package and its helper packages refer to. Raft and the services are
-// no helpers.
+// usesFrom returns the objects that a package and its helper packages refer to. Raft and the
+// services do not count as helpers.
 func (s *solution) usesFrom(root *pkg) (objects []types.Object) {
 	isSeen := map[*pkg]bool{s.raft: true}
 	for _, service := range s.services {
@@ -91,7 +91,8 @@ func (s *solution) usesFrom(root *pkg) (objects []types.Object) {
 	return objects
 }
 
-// usesMakeEnd reports whether a server does more with that argument than to store it in a field.
+// usesMakeEnd reports whether a server does more with its argument make_end than store it in a
+// field.
 func (s *solution) usesMakeEnd(v *service) bool {
 	count := len(v.kind.params)
 	makeEnd := signatureOf(v.pkg, v.kind.constructor, count).Params().At(count - 1)
@@ -132,7 +133,8 @@ func (s *solution) worksWith(function *types.Func, parameter types.Object) bool 
 	return false
 }
 
-// printsText also asks for a literal text, because `rf.append(command)` can have the type of a print.
+// printsText reports whether the statement is a print with a literal text. The literal is required,
+// because `rf.append(command)` can have the signature of a print.
 func (s *solution) printsText(statement ast.Stmt) bool {
 	isText := func(literal *ast.BasicLit) bool {
 		return literal.Kind == token.STRING && strings.ContainsAny(literal.Value, " %")

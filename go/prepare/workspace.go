@@ -30,7 +30,8 @@ type workspace struct {
 // goVersion returns the release that has built this program, and will build the solution.
 func goVersion() string { return build.Default.ReleaseTags[len(build.Default.ReleaseTags)-1] }
 
-// usableLanguage returns the language of a version such as "go1.22.3", or the newest one of this Go.
+// usableLanguage returns the language version of a release such as "go1.22.3", capped at the newest
+// that the installed Go supports.
 func usableLanguage(wanted string) string {
 	if version.Compare(version.Lang(wanted), goVersion()) > 0 {
 		return goVersion()
@@ -75,7 +76,8 @@ func (w *workspace) moduleFiles() map[string][]byte {
 	language := usableLanguage("go" + w.module.Go)
 	outer := fmt.Sprintf("module raftlab\ngo 1.22\nrequire %s v0.0.0\nreplace %[1]s => ./%[1]s\n", copyModule)
 	files := map[string][]byte{copyModule + "/go.mod": fmt.Appendf(nil, "module %s\ngo %s\n", copyModule, language[2:])}
-	// A module that only the tester or another lab needs may be missing.
+	// Copy the requirements only if they are needed. A module that only the tester or another lab
+	// uses may be missing on this machine.
 	if len(w.thirdParty) > 0 {
 		for _, required := range w.module.Require {
 			outer += w.module.requirement(required)

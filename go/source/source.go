@@ -12,7 +12,7 @@ import (
 	"strings"
 )
 
-// File is a parsed file and the edits that wait for it.
+// File is a parsed file with its pending edits.
 type File struct {
 	Syntax *ast.File
 	text   []byte
@@ -24,7 +24,7 @@ type edit struct {
 	text     string
 }
 
-// Parse reads the file at path. Positions and errors call it name.
+// Parse reads the file at path. Positions and errors use name as the file's name.
 func Parse(fset *token.FileSet, path, name string) (*File, error) {
 	text, err := os.ReadFile(path)
 	if err != nil {

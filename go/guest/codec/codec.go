@@ -25,13 +25,14 @@ type Field struct {
 	Name    string
 	Offset  int64
 	Negated bool
-	// A status code keeps its own name. Name is an additional boolean: whether it is one of these.
+	// If Codes is set, the field is a status code, and keeps its own name. Name then names an
+	// additional boolean, which tells whether the field holds one of these codes.
 	Codes []string
 }
 
 // Codec encodes and decodes messages.
 type Codec struct {
-	// Field gets a path such as "Raft.AppendEntries.args.Entries.Term".
+	// Field returns the mapping for a path such as "Raft.AppendEntries.args.Entries.Term".
 	Field func(path string) Field
 	// NameOf and TypeOf look into gob's registry.
 	NameOf func(reflect.Type) (string, bool)
@@ -52,14 +53,14 @@ type root struct {
 	typ    reflect.Type
 }
 
-// A plan has what reflection would have to find out again for each value at one path.
+// A plan caches what reflection would otherwise compute again for each value at one path.
 type plan struct {
 	Field
 	typ  reflect.Type
 	kind reflect.Kind
-	// Its encoded name, as a field or as a registered type.
+	// The encoded name of the field, or of the registered type.
 	label string
-	// Its position in its struct.
+	// The field's position in its struct.
 	index     int
 	offset    uintptr
 	fields    []*plan
@@ -68,7 +69,8 @@ type plan struct {
 	flags []*plan
 	// Whether the battery reads this field.
 	isMapped bool
-	// Whether it is a struct with only fields of the types int, int64 and any, as most entries are.
+	// Whether this is a struct with only fields of the types int, int64 and any, like most log
+	// entries.
 	isFlat bool
 }
 
@@ -88,8 +90,11 @@ func (c *Codec) Encode(method string, side Side, value any) []byte {
 	return c.buffer
 }
 
-// Decode fills the value that target points to, from a message that had the type sent. It keeps parts
-// of message. gob sends no zero field, so it returns the name of one that has kept an old value, or "".
+// Decode fills the value that target points to, from a message that was encoded from the type sent.
+// The value may share memory with message.
+//
+// gob sends no zero field, so a reused target can keep an old value. Decode returns the name of
+// such a field, or "".
 func (c *Codec) Decode(method string, side Side, message []byte, sent reflect.Type, target any) (stale string) {
 	if target == nil {
 		return ""
@@ -106,7 +111,7 @@ func (c *Codec) Decode(method string, side Side, message []byte, sent reflect.Ty
 		c.decode(&reader{data: message}, c.planOf(root{method, side, v.Type()}), v)
 		return ""
 	}
-	// gob itself knows best how it merges values, and how it converts them.
+	// The target is reused or has another type, so let gob itself merge and convert the value.
 	p := c.planOf(root{method, side, baseOf(sent)})
 	fresh := c.decodeNew(&reader{data: message}, p)
 	c.Transfer(fresh.Addr().Interface(), target)
@@ -211,7 +216,7 @@ func isOmitted(p *plan, v reflect.Value) bool {
 	return v.IsZero()
 }
 
-// kindOf joins the kinds that have the same encoding.
+// kindOf returns the kind of t, with one kind for all those that have the same encoding.
 func kindOf(t reflect.Type) reflect.Kind {
 	if t.PkgPath() != "" {
 		switch reflect.New(t).Interface().(type) {

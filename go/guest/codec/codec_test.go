@@ -45,7 +45,8 @@ func newCodec(fields map[string]Field) *Codec {
 	}
 }
 
-// assertLikeGob sends value into two copies of target.
+// assertLikeGob sends value into two copies of target, through the codec and through gob, and
+// compares the results.
 func assertLikeGob[T any](t *testing.T, c *Codec, value any, target T) {
 	t.Helper()
 	ours := target

@@ -70,7 +70,8 @@ func (c *Codec) decodeField(r *reader, field *plan, v reflect.Value) {
 	}
 }
 
-// field finds a field by its name. The battery also writes messages, for its scripted peers.
+// field finds a field by its name, and tries the position likely first. The order can differ,
+// because the battery also writes messages, for its scripted peers.
 func (p *plan) field(likely int, name []byte) *plan {
 	if likely < len(p.fields) && p.fields[likely].Name == string(name) {
 		return p.fields[likely]

@@ -11,7 +11,8 @@ import (
 	"unsafe"
 )
 
-// The battery compares commands as bytes. This prefix tells those of other types from strings.
+// typedPrefix distinguishes a command of another type from a string. The battery compares commands
+// as bytes, so both are encoded as bytes.
 const typedPrefix = "\xc1\xfeGo\xff\xc1"
 
 func (c *Codec) encode(out []byte, p *plan, v reflect.Value) []byte {
@@ -65,8 +66,8 @@ func (c *Codec) encode(out []byte, p *plan, v reflect.Value) []byte {
 	panic("gob: cannot encode type " + p.typ.String())
 }
 
-// encodeFlat reads the elements of a slice without reflection. A leader sends its whole log to a lost
-// follower again and again, which can be most of a run.
+// encodeFlat encodes the elements of a slice without reflection. A leader sends its whole log to an
+// unreachable follower again and again, which can take most of a run's time.
 func (c *Codec) encodeFlat(out []byte, element *plan, slice reflect.Value) []byte {
 	first := slice.UnsafePointer()
 	size := element.typ.Size()
@@ -85,7 +86,7 @@ func (c *Codec) encodeFlat(out []byte, element *plan, slice reflect.Value) []byt
 	return out
 }
 
-// codeText calls no String method of the solution, as fmt would.
+// codeText formats a status code. Unlike fmt, it calls no String method of the solution.
 func codeText(code reflect.Value) string {
 	switch code = reflect.Indirect(code); {
 	case code.CanInt():
@@ -98,7 +99,7 @@ func codeText(code reflect.Value) string {
 
 func (c *Codec) encodeField(out []byte, field *plan, v reflect.Value) []byte {
 	canBeNil := field.kind == reflect.Pointer || field.kind == reflect.Map
-	// The battery needs the zero behind the pointer in one of its own fields.
+	// gob omits a pointer to zero, but in a mapped field the battery must see that zero.
 	if canBeNil && isOmitted(field, v) && (v.IsNil() || !field.isMapped) {
 		return append(out, markNil)
 	}
@@ -115,7 +116,7 @@ func (c *Codec) encodeInterface(out []byte, value any) []byte {
 	v := reflect.ValueOf(value)
 	p := c.concrete(v.Type())
 	if c.StringCommands {
-		// The battery takes a command without bytes for a no-op entry.
+		// Encode an array: the battery treats a command that is not bytes as a no-op entry.
 		return c.encode(append(append(out, markFixArray|2), p.label...), p, v)
 	}
 	out = append(out, markBin32, 0, 0, 0, 0)
@@ -125,7 +126,7 @@ func (c *Codec) encodeInterface(out []byte, value any) []byte {
 	return out
 }
 
-// The pairs are sorted, so that equal commands have equal bytes.
+// encodeMap sorts the pairs, so that equal commands have equal bytes.
 func (c *Codec) encodeMap(out []byte, p *plan, v reflect.Value) []byte {
 	var pairs [][]byte
 	for pair := v.MapRange(); pair.Next(); {

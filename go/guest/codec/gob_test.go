@@ -74,7 +74,8 @@ func (g generator) newType(depth int) reflect.Type {
 	return reflect.StructOf(fields)
 }
 
-// newValue often returns zero, because gob has most of its rules for that.
+// newValue returns a random value. It is often zero, because most of gob's rules concern zero
+// values.
 func (g generator) newValue(t reflect.Type, depth int) reflect.Value {
 	v := reflect.New(t).Elem()
 	if depth == 0 || g.Intn(4) == 0 {

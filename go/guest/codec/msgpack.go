@@ -5,7 +5,8 @@ import (
 	"math"
 )
 
-// The markers of MessagePack. The build of a solution must not download a module for them.
+// The markers of MessagePack. This file implements the format itself, because the build of a
+// solution must not download a module.
 const (
 	markFixMap   = 0x80
 	markFixArray = 0x90
@@ -29,7 +30,7 @@ const (
 	markNegative = 0xe0
 )
 
-// The number of bytes after each marker from markNil on.
+// widths has the size in bytes of the number or length that follows each marker, from markNil on.
 var widths = [32]uint8{
 	0, 0, 0, 0, 1, 2, 4, 0, 0, 0, 4, 8, 1, 2, 4, 8,
 	1, 2, 4, 8, 0, 0, 0, 0, 0, 1, 2, 4, 2, 4, 2, 4,

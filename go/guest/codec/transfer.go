@@ -5,7 +5,8 @@ import (
 	"encoding/gob"
 )
 
-// A stream describes each type only once, which is most of gob's work for a small value.
+// A stream is a gob encoder and decoder that are reused, so that each type is described only once.
+// That description is most of gob's work for a small value.
 type stream struct {
 	encoder *gob.Encoder
 	decoder *gob.Decoder

@@ -1,7 +1,8 @@
 //go:build wasip1
 
-// Package host exchanges values with the host. The output leaves with the next request of the
-// goroutine, or with its end. The input is valid until then.
+// Package host exchanges values with the host, the Rust program that runs this wasm module. The
+// host takes the output at the goroutine's next request, or when the goroutine ends. The input is
+// valid until then.
 package host
 
 import "unsafe"
@@ -16,7 +17,7 @@ func putBytes(from unsafe.Pointer, length uint32)
 //go:wasmimport lab number
 func number(position uint32) int64
 
-// Copies nothing if `to` is nil.
+// bytes returns the length of a byte string of the input, and copies it unless `to` is nil.
 //
 //go:wasmimport lab bytes
 //go:noescape
@@ -47,7 +48,7 @@ func PutBytes(value []byte) { putBytes(unsafe.Pointer(unsafe.SliceData(value)), 
 // PutString is like PutBytes.
 func PutString(value string) { putBytes(unsafe.Pointer(unsafe.StringData(value)), uint32(len(value))) }
 
-// Int returns a number of the input, or 0 if it has fewer.
+// Int returns the input's number at position, or 0 if there is none.
 func Int(position uint32) int { return int(number(position)) }
 
 // Bytes returns a byte string of the input, or nil if that is empty or missing.

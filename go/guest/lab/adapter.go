@@ -12,7 +12,7 @@ type Setup struct {
 	Peers            []*labrpc.ClientEnd
 	Me, MaxRaftState int
 	State, Snapshot  []byte
-	// Only the sharded service has a group, and the numbers of these two handles.
+	// Only the sharded service uses these: its group ID, and the numbers of two host handles.
 	Group, controller, directory int
 }
 
@@ -37,7 +37,8 @@ type ApplyMsg struct {
 
 // Client is a clerk of any service, or a lock.
 type Client interface {
-	// serve calls one of its methods. The arguments follow the numbers of the call and of the client.
+	// serve calls the client's method for call. In the host's input, the arguments follow the
+	// number of the call and the number of the client.
 	serve(call int)
 }
 
@@ -73,7 +74,8 @@ var (
 	installed int
 )
 
-// receive returns the next message that the service must apply, or nothing if the channel is closed.
+// receive outputs the next message that the service must apply, or nothing if the channel is
+// closed.
 func receive() {
 	for message, isOpen := raft.Receive(); isOpen; message, isOpen = raft.Receive() {
 		if message.SnapshotValid {
@@ -107,5 +109,6 @@ func accepts(snapshot ApplyMsg) bool {
 	return true
 }
 
-// With CondInstallSnapshot, the service must skip the commands that were already on their way.
+// isCovered reports whether an installed snapshot includes index. With CondInstallSnapshot, the
+// service must skip such commands, which were already on their way.
 func isCovered(index int) bool { return 0 < index && index <= installed }

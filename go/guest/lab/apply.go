@@ -8,8 +8,9 @@ import (
 	"time"
 )
 
-// WithApplyChannel calls Raft's constructor, and returns the function that receives from its channel.
-// Early testers start to receive before they call Make, and later ones afterwards.
+// WithApplyChannel calls Raft's constructor, and returns a function that receives from the apply
+// channel. MIT's older testers start to receive before they call Make (receivesEarly), and the
+// newer ones afterwards.
 func WithApplyChannel[M any](receivesEarly bool, construct func(chan M)) func() (M, bool) {
 	channel := make(chan M)
 	runtime.LabApplyChannel = reflect.ValueOf(channel).UnsafePointer()
@@ -30,10 +31,12 @@ func WithApplyChannel[M any](receivesEarly bool, construct func(chan M)) func() 
 	}
 }
 
+// receiveDuring calls construct, and returns the messages that were sent on channel meanwhile.
 func receiveDuring[M any](channel chan M, construct func(chan M)) (messages []M) {
 	constructed := make(chan struct{})
 	stopped := make(chan struct{})
-	// A report would take the end of an ordinary goroutine for that of a loop of the solution.
+	// The receiver runs from a timer. If an ordinary goroutine ended here, a report would mistake
+	// that for the end of one of the solution's loops.
 	receiver := time.AfterFunc(time.Millisecond, func() {
 		defer close(stopped)
 		for {
@@ -56,6 +59,7 @@ func receiveDuring[M any](channel chan M, construct func(chan M)) (messages []M)
 	return messages
 }
 
+// refuseDuring calls construct, and ends the program if construct itself sends on channel.
 func refuseDuring[M any](channel chan M, construct func(chan M)) {
 	constructor := runtime.LabGoroutine()
 	runtime.LabBeforeApply = func() {

@@ -11,7 +11,7 @@ import (
 	"raftlab/guest/state"
 )
 
-// What a goroutine does with a state. See src/wasm/inspection.rs.
+// The ways in which a goroutine accesses a state. See src/wasm/inspection.rs.
 const (
 	shows = iota
 	writes
@@ -19,14 +19,15 @@ const (
 	releases
 )
 
-// The states of a server.
+// The two states that a server can show: Raft's struct, and the service's.
 const (
 	OfRaft = iota
 	OfService
 )
 
 var (
-	// Ran has a mark for each statement of the solution. The host reads and clears them.
+	// Ran has a mark for each statement of the solution, which the statement sets when it runs. The
+	// host reads and clears the marks.
 	Ran [1 << 16]bool
 	// Inspected is true only in the replay of a failure.
 	Inspected = inspect(unsafe.Pointer(&Ran))
@@ -41,7 +42,7 @@ func hostInspects(marks unsafe.Pointer) uint32
 
 func inspect(marks unsafe.Pointer) bool { return hostInspects(marks) != 0 }
 
-// Returns the time of the run if the host wants the state, and -1 otherwise.
+// wantsState returns the time of the run if the host wants the state, and -1 otherwise.
 //
 //go:wasmimport lab wants_state
 func wantsState(server, access, statement uint32) int64
@@ -52,7 +53,7 @@ func putState(text unsafe.Pointer, length uint32)
 
 // Shown describes a server for Show.
 type Shown struct {
-	// The number that stands for the line of its constructor.
+	// The statement number of the first line of the server's constructor.
 	Statement uint32
 	Module    string
 	Persister any
@@ -66,7 +67,8 @@ func Show(server uint32, pointer any, shown Shown) {
 	}
 	describer.Module = shown.Module
 	describer.Constants = shown.Constants
-	// A service refers to its Raft, and the parts of a server may refer to the whole.
+	// Hide this type where it is nested: a service refers to its Raft, and the parts of a server
+	// may refer back to the server.
 	describer.Hidden = append(describer.Hidden, reflect.TypeOf(pointer).Elem())
 	if shown.Persister != nil {
 		describer.Hidden = append(describer.Hidden, reflect.TypeOf(shown.Persister).Elem())
@@ -75,10 +77,10 @@ func Show(server uint32, pointer any, shown Shown) {
 	checkpoint(server, shows, shown.Statement)
 }
 
-// BeforeWrite comes before a statement that may change the fields of a server.
+// BeforeWrite is called before a statement that may change the fields of a server.
 func BeforeWrite(server, statement uint32) { checkpoint(server, writes, statement) }
 
-// AfterWrite comes after that statement.
+// AfterWrite is called after a statement that may have changed the fields of a server.
 func AfterWrite(server, statement uint32) { checkpoint(server, hasWritten, statement) }
 
 func beforeUnlock() {
@@ -88,6 +90,7 @@ func beforeUnlock() {
 	}
 }
 
+// checkpoint sends the host a description of the server's fields, if the host wants one.
 func checkpoint(server, access, statement uint32) {
 	if servers[server] == nil {
 		return
@@ -98,7 +101,7 @@ func checkpoint(server, access, statement uint32) {
 	}
 	var text []byte
 	defer func() {
-		_ = recover() // an empty text tells the host of it
+		_ = recover() // after a panic, the empty text tells the host that the description failed
 		putState(unsafe.Pointer(unsafe.SliceData(text)), uint32(len(text)))
 	}()
 	describer.Now = time.Duration(now)

@@ -1,7 +1,7 @@
 //go:build wasip1
 
-// Package lab serves the host's calls, and has what the rewritten files of a solution use.
-// Each of them imports it, so it starts before them.
+// Package lab serves the host's calls, and provides what the rewritten files of a solution use.
+// Each of those files imports lab, so lab is initialised before them.
 package lab
 
 import (
@@ -12,7 +12,8 @@ import (
 	"raftlab/guest/labrpc"
 )
 
-// The first number of a call. See src/wasm/protocol.rs.
+// The kinds of calls from the host. The first number of the input is one of these. See Call in
+// src/wasm/protocol.rs.
 const (
 	callHandler = iota
 	callMakeRaft
@@ -42,7 +43,8 @@ const (
 
 func init() {
 	runtime.MemProfileRate = 0
-	// Without a seed, it would share its numbers with every map, and an added print could change them.
+	// Without a seed, math/rand would share the runtime's generator with every map, and an added
+	// print could change its numbers.
 	rand.Seed(rand.Int63())
 	runtime.LabStart(serve)
 }

@@ -17,7 +17,7 @@ const (
 	budget = 5_000_000
 	// An iteration that takes a lock is more likely to poll, and slower to simulate.
 	lockFactor = 25
-	// A loop that was busy before is so again after this many iterations.
+	// A loop that was busy before counts as busy again after only this many iterations.
 	iterationsAgain = 16
 )
 
@@ -31,7 +31,8 @@ type Loop struct {
 	iterations, cost, pauses int
 }
 
-// Next begins an iteration of the loop with this number.
+// Next is called at the start of each iteration of the loop with this number. If the loop is busy,
+// Next asks the host for a pause.
 func (l *Loop) Next(number, cost int) {
 	if waits := runtime.LabWaits(); waits != l.waits {
 		*l = Loop{waits: waits}

@@ -11,11 +11,11 @@ import (
 
 // Mutex takes the place of sync.Mutex. The lock itself is in the host.
 type Mutex struct {
-	// A copy of a mutex is another mutex, with a lock of its own in the host.
+	// self detects a copy. A copy of a mutex is another mutex, with its own lock in the host.
 	self   *Mutex
 	number int64
 	held   holders
-	// A copy begins with the holders of its original, as in Go. The host does not know them.
+	// A copy inherits the holders of its original, as in Go. The host does not know of them.
 	copied holders
 }
 
@@ -32,7 +32,7 @@ func (m *Mutex) adopt() {
 	}
 }
 
-// isCopyOfHeld reports whether the holders that it was copied with exclude op.
+// isCopyOfHeld reports whether m was copied while it was held in a way that blocks op.
 func (m *Mutex) isCopyOfHeld(op runtime.LabOp) bool {
 	m.adopt()
 	return m.copied.writers > 0 || m.copied.readers > 0 && (op == runtime.LabLock || op == runtime.LabTryLock)
@@ -87,7 +87,8 @@ func (m *Mutex) Unlock() {
 // RWMutex takes the place of sync.RWMutex.
 type RWMutex struct{ writer }
 
-// An exported field would travel in messages, and could hide a field of the solution.
+// writer gives the embedded Mutex an unexported name. An exported field would travel in messages,
+// and could hide a field of the solution.
 type writer = Mutex
 
 // RLock is like that of sync.RWMutex.

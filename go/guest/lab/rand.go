@@ -4,12 +4,13 @@ package lab
 
 import "math/rand"
 
-// It differs between servers while their packages are initialised, and is 0 afterwards.
+// salt differs between servers while their packages are initialised, and is 0 afterwards.
 var salt = rand.Int63()
 
-// Seed takes the place of rand.Seed. In the course's tests, all servers share one generator, so
-// equal seeds do not give them equal timeouts.
+// Seed replaces rand.Seed, and does nothing. In the course's tests, all servers share one
+// generator, so equal seeds do not give them equal timeouts. Here they would.
 func Seed(int64) {}
 
-// NewSource takes the place of rand.NewSource. The same holds for a generator in a package variable.
+// NewSource replaces rand.NewSource. In the course's tests, all servers also share a generator in a
+// package variable, so such a generator gets a different seed on each server here.
 func NewSource(seed int64) rand.Source { return rand.NewSource(seed ^ salt) }

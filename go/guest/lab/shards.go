@@ -46,9 +46,9 @@ func (c ControllerClerk) serve(call int) {
 // Controllers returns the argument `ctrlers` of shardkv's constructors.
 func (s Setup) Controllers() []*labrpc.ClientEnd { return labrpc.ControllerEnds(s.controller) }
 
-// MakeEnd returns their argument `make_end`.
+// MakeEnd returns the argument `make_end` of shardkv's constructors.
 func (s Setup) MakeEnd() func(string) *labrpc.ClientEnd {
-	// Solutions ask for an end before each call, and the host keeps each one that it has made.
+	// Cache the handles: solutions ask for an end before each call, and the host never frees one.
 	handles := map[string]int{}
 	return func(server string) *labrpc.ClientEnd {
 		if _, isKnown := handles[server]; !isKnown {
@@ -60,7 +60,7 @@ func (s Setup) MakeEnd() func(string) *labrpc.ClientEnd {
 	}
 }
 
-// QueryHost asks the battery's controller, if shardkv has made this clerk.
+// QueryHost answers a Query from the battery's controller, if shardkv has made this clerk.
 func QueryHost(clerk any, num int) (config Config, isAnswered bool) {
 	handle, found := labrpc.ControllerOf(clerk)
 	if !found {
@@ -76,7 +76,7 @@ func QueryHost(clerk any, num int) (config Config, isAnswered bool) {
 	return config, true
 }
 
-// readGroups reads the groups whose count is at this position.
+// readGroups reads groups from the host's input. Their count is at position.
 func readGroups(position uint32) map[int][]string {
 	groups := map[int][]string{}
 	var nextName uint32

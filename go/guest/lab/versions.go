@@ -69,7 +69,7 @@ func (s Store) request() Answer {
 	return Answer{Err: host.String(0), Value: host.String(1), Version: uint64(host.Int(0))}
 }
 
-// The end to the server for each tester.Clnt.
+// endsOfClients maps each tester.Clnt to its ClientEnd.
 var endsOfClients map[any]*labrpc.ClientEnd
 
 // NewClnt returns a tester.Clnt whose calls go through this end.
@@ -77,7 +77,7 @@ func NewClnt[C any](end *labrpc.ClientEnd) *C {
 	if endsOfClients == nil {
 		endsOfClients = map[any]*labrpc.ClientEnd{}
 	}
-	// Values of an empty type would share their address.
+	// The extra byte gives each Clnt its own address, even if C is an empty type.
 	clnt := &new(struct {
 		value C
 		_     byte

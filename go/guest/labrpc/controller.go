@@ -5,9 +5,10 @@ package labrpc
 import "reflect"
 
 const (
-	// The course's tests have a controller of this size.
+	// The number of controller servers in the course's tests.
 	controllerCount = 3
-	// A clerk may keep its ends in nested structs, and pointers may form a circle.
+	// The depth limit of findEnd. A clerk may keep its ends in nested structs, and pointers may
+	// form a cycle.
 	depthMax = 8
 )
 
@@ -44,7 +45,7 @@ func findEnd(v reflect.Value, depth int) reflect.Value {
 	return reflect.Value{}
 }
 
-// partsOf returns the fields of a struct. Of a collection, one element stands for all.
+// partsOf returns the fields of a struct, the target of a pointer, or one element of a collection.
 func partsOf(v reflect.Value) (parts []reflect.Value) {
 	switch v.Kind() {
 	case reflect.Pointer, reflect.Interface:

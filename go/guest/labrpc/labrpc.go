@@ -17,11 +17,12 @@ import (
 type ClientEnd struct {
 	// The number of the host's handle.
 	number int
-	// Such an end takes no calls. It only tells the controller's clerk which handle to query.
+	// An end of the controller takes no calls. It only tells the controller's clerk which handle to
+	// query.
 	isController bool
 }
 
-// Ends returns the host's ends from first on.
+// Ends returns count ends, for the host's handles from the number first on.
 func Ends(first, count int) []*ClientEnd {
 	ends := make([]*ClientEnd, count)
 	for i := range ends {
@@ -49,15 +50,16 @@ type handler struct {
 }
 
 var (
-	// By names such as "Raft.RequestVote".
+	// The declared handlers, by names such as "Raft.RequestVote".
 	handlers = map[string]*handler{}
-	// The names of those that are bound to a server.
+	// The names of the handlers that are bound to a server.
 	served []string
 	// Edition is the year of the labrpc that this package stands for.
 	Edition int
 )
 
-// Declare tells callers the types of a handler. A clerk needs them too, and has no server.
+// Declare registers the argument and reply types of a handler. It is separate from Handle, because
+// a clerk needs these types too, and has no server.
 func Declare[S, A, R any](method string, _ func(S, A, *R)) {
 	handlers[method] = &handler{args: reflect.TypeFor[A](), reply: reflect.TypeFor[R]()}
 }
@@ -79,7 +81,7 @@ func (e *ClientEnd) Call(method string, args any, reply any) bool {
 	if answer == nil {
 		return false
 	}
-	// Plain gob would discard the reply.
+	// Up to 2017, labrpc uses plain gob, which discards the reply in this case.
 	if reply == nil && Edition > 2017 {
 		panic("labgob: cannot decode the reply of " + method + " into nil")
 	}
@@ -90,6 +92,7 @@ func (e *ClientEnd) Call(method string, args any, reply any) bool {
 	return true
 }
 
+// convert converts args to the type of the handler's parameter, as the course's labrpc would.
 func convert(method string, args any, parameter reflect.Type) any {
 	if parameter.Kind() == reflect.Interface {
 		host.Unsupported("the runner cannot call " + method + ", because its parameter is an interface")

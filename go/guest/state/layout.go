@@ -5,7 +5,8 @@ import (
 	"strings"
 )
 
-// layout has the fields of a struct that are shown. A long log would otherwise spend its time in reflect.
+// layout caches which fields of a struct are shown. Without it, describing a long log would spend
+// most of its time in reflect.
 type layout struct {
 	of     reflect.Type
 	name   string

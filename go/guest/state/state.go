@@ -12,13 +12,13 @@ import (
 )
 
 const (
-	// BytesMax ends the text of a value that has no end.
+	// BytesMax is the length at which the text of a huge value is cut off.
 	BytesMax = 2 << 20
-	// Pointers may form a circle.
+	// The depth is limited, because pointers may form a cycle.
 	depthMax = 8
 )
 
-// Constant is a name that the solution assigns to a field, such as that of a role.
+// Constant is a named constant that the solution assigns to a field, such as Leader.
 type Constant struct {
 	// For example "Raft.state".
 	Field string
@@ -33,7 +33,8 @@ type Writer struct {
 	// Further types that are left out, such as the Persister.
 	Hidden    []reflect.Type
 	Constants []Constant
-	// The time since the start of the run. Other times are written in the same way.
+	// The time since the start of the run. A time.Time is also written as the time since that
+	// start.
 	Now     time.Duration
 	text    []byte
 	layouts []*layout
@@ -54,7 +55,7 @@ func (w *Writer) shows(t reflect.Type) bool {
 	case reflect.Chan, reflect.Func, reflect.UnsafePointer, reflect.Uintptr:
 		return false
 	case reflect.Pointer, reflect.Slice, reflect.Array:
-		// A named one may have itself as its element.
+		// Do not recurse into a named type, which may have itself as its element.
 		return t.Name() != "" || w.shows(t.Elem())
 	case reflect.Struct:
 		isOwn := t.Name() == "" || strings.HasPrefix(t.PkgPath(), w.Module)
@@ -122,7 +123,8 @@ func (w *Writer) writeSimple(v reflect.Value) {
 	}
 }
 
-// writeTime reads the fields itself, because reflect calls no method of an unexported field.
+// writeTime reads the internals of a time.Time, because reflect cannot call a method of a value in
+// an unexported field.
 func (w *Writer) writeTime(v reflect.Value) {
 	const hasMonotonic = 1 << 63
 	wall := v.FieldByName("wall").Uint()

@@ -1,4 +1,5 @@
-// Finds the line of the solution at which a goroutine is. Every lock asks for it, so frames are cached.
+// This file finds the line of the solution that a goroutine is running. Every lock operation asks
+// for that line, so frames are cached.
 
 package runtime
 

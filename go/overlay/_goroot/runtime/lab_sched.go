@@ -1,6 +1,7 @@
-// Lets the host choose the goroutine that runs. Each goroutine of the solution has a lab thread
-// there, and enters Go's run queue only when that thread has its turn. The runtime's own goroutines,
-// such as the collector's, run unseen.
+// This file lets the host, the Rust simulator, choose the goroutine that runs. Each goroutine of
+// the solution has a simulated thread in the host, its lab thread, and enters Go's run queue only
+// when that thread is scheduled. The host does not see the runtime's own goroutines, such as the
+// collector's.
 
 package runtime
 
@@ -43,7 +44,7 @@ const (
 	labByTimer
 )
 
-// The host's answers that name no goroutine.
+// The special results of labSuspend. Any other result is the address of a goroutine.
 const (
 	labRunTimers = iota
 	labRunEntry
@@ -71,7 +72,8 @@ var (
 	labEntering    bool
 	labSelectState uint64
 
-	// A goroutine that parks or ends can report that only after it has left the processor.
+	// labPending is the request of a goroutine that has parked or ended. labOnIdle reports it,
+	// because that is possible only after the goroutine has left the processor.
 	labPending struct {
 		op               LabOp
 		arg              int64
@@ -88,11 +90,11 @@ func labNotify(kind, goroutine, place uint32)
 //go:wasmimport lab sample
 func labSample(statement unsafe.Pointer)
 
-// LabStart gives the calling goroutine to the host, and so all that it starts. Each call from the
-// host runs entry in a new goroutine.
+// LabStart puts the calling goroutine, and all that it starts, under the host's control. Each call
+// from the host runs entry in a new goroutine.
 func LabStart(entry func()) {
-	// The collector must not show in a run. Otherwise its start would wait on a channel in a goroutine
-	// of the solution, and its scavenger would set timers.
+	// The collector must not affect a run. Without these two lines, its start would wait on a
+	// channel in a goroutine of the solution, and its scavenger would set timers.
 	gcBgMarkStartWorkers()
 	scavenger.parked = false
 	// Handlers are short goroutines, which would spend most of their time growing their stacks.
@@ -107,13 +109,13 @@ func LabStart(entry func()) {
 	getg().lab.hasThread = true
 }
 
-// LabServe ends the start of the program. It does not return.
+// LabServe tells the host that the program is initialised. It does not return.
 func LabServe() {
 	labOnExit()
 	block()
 }
 
-// LabRequest returns when the lab thread of the caller has done op.
+// LabRequest sends op to the host, and returns when the caller's lab thread has performed it.
 func LabRequest(op LabOp, arg int64) {
 	gp := getg()
 	if !gp.lab.hasThread {
@@ -139,7 +141,8 @@ func LabWaits() uint32 { return getg().lab.waits }
 // LabGoroutine identifies the calling goroutine.
 func LabGoroutine() uint32 { return labID(getg()) }
 
-// LabAside runs f without an effect on the random numbers, which decide the order of each map.
+// LabAside runs f, and then restores the runtime's random numbers, which decide the iteration order
+// of each map.
 func LabAside(f func()) {
 	mp := getg().m
 	chacha8 := mp.chacha8
@@ -154,6 +157,7 @@ func LabFatal(message string) { fatal(message) }
 
 func labID(gp *g) uint32 { return uint32(uintptr(unsafe.Pointer(gp))) }
 
+// labEnqueue makes the goroutine that the host has chosen runnable.
 func labEnqueue(next uint32) {
 	switch next {
 	case labRunTimers: // the scheduler does that anyway
@@ -169,7 +173,8 @@ func labEnqueue(next uint32) {
 	}
 }
 
-// Only timers start or wake a goroutine while none is running.
+// labCause returns labByTimer if no goroutine is running, because only timers start or wake a
+// goroutine then.
 func labCause() uint32 {
 	if getg().m.curg == nil {
 		return labByTimer
@@ -218,7 +223,8 @@ func labOnReady(pp *p, gp *g, next bool) {
 		return
 	}
 	gp.lab.parked = false
-	// A timer that was due already has not made it wait.
+	// If the park is not even reported yet, a timer was already due, which does not count as a
+	// wait.
 	if labPending.goroutine != labID(gp) {
 		gp.lab.waits++
 	}
@@ -276,7 +282,8 @@ func labOnChanSend(c *hchan, block bool) {
 	}
 }
 
-// The runtime's own generator also serves its caches, so an added print would change a select.
+// labSelectRand is a separate generator for select. The runtime's own generator also serves its
+// caches, so an added print would change which case a select takes.
 func labSelectRand(n uint32) uint32 {
 	labSelectState = labSelectState*6364136223846793005 + 1442695040888963407
 	return uint32((labSelectState >> 32) * uint64(n) >> 32)

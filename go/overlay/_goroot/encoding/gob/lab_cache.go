@@ -34,7 +34,8 @@ func (enc *Encoder) labDescribeType(b *encBuffer, description reflect.Value, ut 
 	}
 }
 
-// labBorrowBuffer saves the encoder from growing a buffer of its own to the size of the log.
+// labBorrowBuffer lends the encoder a shared buffer, so that it need not grow its own to the size
+// of the log.
 func (enc *Encoder) labBorrowBuffer() {
 	if LabCaches {
 		enc.byteBuf.data = labSpareBuffer

@@ -1,5 +1,6 @@
-// Remembers how gob has encoded the last slice of each type. Raft saves its whole log after each change,
-// and would spend most of a run on entries that it has encoded before. The bytes are the same as without.
+// This file remembers how gob has encoded the last slice of each type. Raft saves its whole log
+// after each change, and would spend most of a run on entries that it has encoded before. The
+// output is the same as that of plain gob.
 
 package gob
 
@@ -14,13 +15,14 @@ import (
 var LabMemoMin = 8
 
 type labMemo struct {
-	// A shallow copy. It keeps the strings alive, so equal addresses mean equal text.
+	// A shallow copy of the slice. It keeps the strings alive, so equal addresses mean equal text.
 	elements reflect.Value
 	// Element i is bytes[starts[i]:starts[i+1]].
 	bytes  []byte
 	starts []int
-	// The elements without bytes here. They have a map or an encoder of their own, or they are the first
-	// with some type in an interface, which gob may have to describe at that place.
+	// The indexes of the elements that are encoded again each time. Such an element has a map or
+	// its own encoder, or is the first with some type in an interface, which gob may have to
+	// describe there.
 	volatile  []int
 	firstUses map[reflect.Type]int
 	// The memory behind the pointers and slices of the elements, in their order.
@@ -46,7 +48,8 @@ func (enc *Encoder) labEncodeSlice(b *encBuffer, value reflect.Value, op encOp, 
 	if memo == nil {
 		memo = &labMemo{elements: reflect.Zero(t), starts: []int{0}, firstUses: map[reflect.Type]int{}}
 	}
-	// An element may fail, or contain such a slice itself.
+	// Remove the memo while it is in use: encoding an element may panic, or reach a slice of this
+	// type.
 	labMemos[t] = nil
 	known := memo.keepPrefixOf(value)
 
@@ -142,8 +145,8 @@ func (m *labMemo) watch(v reflect.Value, element int) {
 	m.regions = append(m.regions, labRegion{element, v.UnsafePointer(), kept.UnsafePointer(), size})
 }
 
-// isStable reports whether the memory of this part of an element decides its bytes, together with the
-// regions that it adds.
+// isStable reports whether the encoding of v, a part of this element, stays the same as long as its
+// memory does. It adds the memory behind v's pointers and slices to the regions.
 func (m *labMemo) isStable(v reflect.Value, element int) bool {
 	switch v.Kind() {
 	case reflect.Map:

@@ -1,4 +1,5 @@
-// Shows the registered types to the codec of RPCs, which must accept and refuse the same ones as gob.
+// This file exposes gob's registered types to the RPC codec, which must accept and refuse the same
+// types as gob.
 
 package gob
 
