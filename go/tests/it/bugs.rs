@@ -1,4 +1,4 @@
-//! Each planted bug is found, and the report leads to it.
+//! The runner finds each bug planted in the correct solution, and its report points to the bug.
 
 use crate::solution::{Output, Solution};
 

@@ -1,4 +1,4 @@
-//! The mapping follows from behaviour, and a doubt accuses nobody.
+//! The field mapping is inferred from behaviour, and an uncertain field fails no solution.
 
 use std::process::Command;
 

@@ -1,4 +1,4 @@
-//! If `go build` accepts a solution, so does the runner, or it says that the fault is its own.
+//! If `go build` accepts a solution, the runner builds it too, or reports an error of its own.
 
 use crate::solution::Solution;
 

@@ -1,4 +1,4 @@
-//! Things that Go and MIT's tests allow fail no test.
+//! Coding styles that Go and MIT's tests allow do not fail any test of the battery.
 
 use crate::solution::Solution;
 

@@ -1,4 +1,4 @@
-//! A seed decides the whole run.
+//! Runs of a Go solution are deterministic: the seed decides the whole run.
 
 use crate::solution::Solution;
 

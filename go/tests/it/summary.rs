@@ -1,4 +1,4 @@
-//! The summary says what was found and what was left out, also while the command runs.
+//! The command's output: findings, skipped tests, progress, interrupts and the profile.
 
 use std::io::{BufRead, BufReader};
 use std::os::unix::process::{CommandExt, ExitStatusExt};

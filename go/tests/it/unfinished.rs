@@ -1,4 +1,4 @@
-//! An unfinished solution gets each test that needs only what it has.
+//! An unfinished solution runs every test that needs only the parts that it has.
 
 use crate::solution::Solution;
 

@@ -1,4 +1,4 @@
-//! A `Debug` that ends the process of a replay does not change the verdict.
+//! A submission's `Debug` that blocks or recurses forever in a replay does not change the verdict.
 
 use std::fmt::{self, Debug};
 use std::hint::black_box;

@@ -1,4 +1,4 @@
-//! No exit code, group, cause or score depends on a sentence of a failure.
+//! No exit code, group, cause or score depends on the text of a failure.
 
 use std::fs;
 use std::path::{Path, PathBuf};

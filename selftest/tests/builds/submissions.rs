@@ -1,4 +1,4 @@
-//! No verdict and no event hash depends on how a grading builds a submission.
+//! No verdict and no event hash depends on how the grader builds a submission.
 
 use std::collections::BTreeSet;
 use std::fs;

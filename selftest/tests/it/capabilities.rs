@@ -1,4 +1,4 @@
-//! A test that does not declare a capability runs without it.
+//! A test must work without each capability, such as persistence, that it does not declare.
 
 use lab_harness::Approach;
 use lab_harness::cluster::Capability::{self, *};

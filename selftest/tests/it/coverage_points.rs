@@ -1,4 +1,4 @@
-//! The meter reports only the coverage points that a run has, and fault schedules reach the rare ones.
+//! A run reports only the coverage points that it reaches, and fault schedules reach the rare ones.
 
 use lab_harness::Approach;
 use lab_harness::cluster::{Lab, Net};

@@ -1,5 +1,5 @@
-//! Each test declares the students' crates that it runs. It gets no others, so the reference fails a
-//! test that declares too few. These tests find one that declares too many.
+//! Each test of the battery declares the student crates that it runs, and gets no others. So the
+//! reference fails a test that declares too few. This file finds a test that declares too many.
 
 use lab_harness::cluster::{Lab, Net};
 use lab_tests::{StudentCrate, Submission, TESTS, Test, Verdict, run_test};

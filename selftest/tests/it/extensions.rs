@@ -1,4 +1,4 @@
-//! Lab 5 passes its reference, and gives nothing for work that is not done. `../builds/mutants.rs` has its bugs.
+//! Lab 5 passes its reference, and fails unwritten work. `../builds/mutants.rs` tests its mutants.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;

@@ -1,4 +1,4 @@
-//! A Raft that does nothing. Other Rafts of these tests only add their own behaviour.
+//! A Raft that does nothing. The other test Rafts build on it, and add only their own behaviour.
 
 use std::sync::Arc;
 

@@ -1,4 +1,4 @@
-//! The lab's own sources must get none of the warnings that a student's would.
+//! The reference and the skeletons must get none of the warnings of `lab_bans` about student code.
 
 use std::path::Path;
 

@@ -1,4 +1,4 @@
-//! The storms check the size of the logs when their faults have ended.
+//! The randomized tests with snapshots check the size of the logs after their faults have ended.
 
 use std::sync::Arc;
 

@@ -1,4 +1,4 @@
-//! Part 5C gives nothing for work that is not done, and its failures show the voters. `../builds/mutants.rs` has its bugs.
+//! Part 5C fails unwritten work, and shows the voters. `../builds/mutants.rs` tests its mutants.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;

@@ -1,4 +1,4 @@
-//! A failure without harm is minor, and hides no harm.
+//! A failure without observable harm counts as minor, and must not hide harm later in the run.
 
 use lab_harness::Approach;
 use lab_harness::cluster::{Lab, Net, ScriptedPeers};

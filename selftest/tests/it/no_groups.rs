@@ -1,5 +1,5 @@
-//! A configuration without groups may empty each shard, also after a group that lags behind has taken a
-//! further write. It excuses no second loss.
+//! When all groups have left, each shard may lose its data once, even after a lagging group has
+//! accepted another write. A second loss fails the test.
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU32, Ordering::Relaxed};

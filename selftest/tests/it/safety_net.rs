@@ -1,4 +1,4 @@
-//! The texts of runs that the safety net ends, with their process. It exists on Linux with glibc.
+//! Reports of the safety net (Linux with glibc), which ends endless loops and stack overflows.
 
 use std::hint::black_box;
 use std::sync::Arc;

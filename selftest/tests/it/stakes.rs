@@ -1,4 +1,4 @@
-//! Which violation fails which test, and that a pass is earned.
+//! Which violations fail which tests, and that a pass requires the test's precondition.
 
 use lab_harness::Approach;
 use lab_harness::cluster::{KvSetup, Lab, Net};

@@ -1,4 +1,4 @@
-//! Neither the battery's own rounds and faults, nor the machine's scheduler, make a server miss a limit.
+//! Neither the battery's rounds and faults nor the OS scheduler make a server miss a time limit.
 
 use std::sync::Arc;
 use std::time::Duration;

@@ -1,4 +1,4 @@
-//! One test of the manual. It takes commands and samples from the pages, and notes which it has tested.
+//! An *act* is one test of the manual. It records the commands and samples that it has tested.
 
 use std::cell::RefCell;
 use std::collections::BTreeSet;

@@ -1,4 +1,4 @@
-//! A class on Canvas: its download, its export, and its grades.
+//! A fake class on Canvas: the download of its submissions, its gradebook export, and its grades.
 
 use crate::shell::Shell;
 

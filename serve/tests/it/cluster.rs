@@ -1,4 +1,4 @@
-//! `cluster`: its check, the paths behind its buttons, and its end.
+//! The `cluster` command: its check, the HTTP paths behind its page's buttons, and its shutdown.
 
 use std::fs;
 use std::process::Command;

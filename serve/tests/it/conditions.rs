@@ -1,4 +1,4 @@
-//! Conditional requests, to a server and through the page's port.
+//! Conditional HTTP requests (such as `If-Match`), sent to a server or through the cluster's page.
 
 use std::process::Command;
 

@@ -1,4 +1,4 @@
-//! A server's folder through kills, and the folders that a server refuses.
+//! A server's data folder survives kills and a full disk, and a server refuses a wrong folder.
 
 use std::fs;
 use std::path::PathBuf;

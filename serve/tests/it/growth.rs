@@ -1,4 +1,4 @@
-//! A server whose data grows.
+//! The disk writes, the warning and the log limit of a server whose data keeps growing.
 
 use crate::common::{Running, Single, eventually};
 

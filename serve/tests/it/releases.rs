@@ -1,4 +1,4 @@
-//! The data of a cluster that an earlier release has run still opens.
+//! This release can open the data that a cluster of an earlier release has written.
 
 use std::collections::BTreeMap;
 use std::fs;

@@ -1,4 +1,4 @@
-//! A follower behind a link of 10 Mbit/s.
+//! A follower behind a link of 10 Mbit/s receives a large snapshot, without many retransmissions.
 
 use std::io::{Read, Write};
 use std::net::{Shutdown, TcpListener, TcpStream};

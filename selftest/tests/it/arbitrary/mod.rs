@@ -1,5 +1,5 @@
-//! No submission can make the harness panic. These ones are the reference, but now and then they return,
-//! send, save and apply arbitrary values.
+//! No submission can make the harness panic. The submissions here wrap the reference, but now and
+//! then they return, send, save and apply arbitrary values.
 
 mod raft;
 mod services;

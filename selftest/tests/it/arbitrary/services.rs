@@ -1,4 +1,4 @@
-//! The reference clerks, which return arbitrary values, and do not always do what they are told.
+//! The reference clerks, changed to return arbitrary values and to disobey some calls.
 
 use std::sync::Arc;
 

@@ -1,4 +1,4 @@
-//! The reference with one bug that is added from outside.
+//! Wrappers around the reference, each of which adds one bug.
 
 use std::sync::Arc;
 

@@ -1,4 +1,4 @@
-//! The reference that applies nothing, with a second state of any kind.
+//! A reference that applies nothing, and passes an extra state of any type to `show_state`.
 
 use std::fmt::Debug;
 use std::sync::Arc;

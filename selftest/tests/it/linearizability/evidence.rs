@@ -1,4 +1,4 @@
-//! The evidence that a student reads.
+//! The explanation that a student gets for a history that is not linearizable.
 
 use std::time::Duration;
 

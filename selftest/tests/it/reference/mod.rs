@@ -1,4 +1,4 @@
-//! What the reference does better than the battery demands.
+//! Tests of properties of the reference that go beyond what the battery requires.
 
 mod alone;
 mod service;
