@@ -1,7 +1,8 @@
-//! The things that a test can need from a submission.
+//! The capabilities that a test can require of a submission.
 
-/// A submission in Rust is expected to have all of them. The runner for Go says which ones a solution
-/// lacks. It skips the tests that need them, and the other tests leave out the steps that would.
+/// Something that a test can require of a submission. A submission in Rust is expected to have
+/// every capability. The runner for Go declares which ones a solution lacks, and skips the tests
+/// that need them. The other tests leave out the steps that would need them.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Capability {
     /// Its servers save their state, so a test may restart them.
@@ -26,7 +27,7 @@ pub enum Capability {
 }
 
 impl Capability {
-    /// All of them.
+    /// Every capability.
     pub const ALL: [Self; 9] = [
         Self::Persistence,
         Self::Snapshots,

@@ -1,10 +1,11 @@
-//! The servers under test: makes, connects, crashes and calls them.
+//! Starts, connects, crashes and calls the servers under test.
 //!
-//! `lab_harness::cluster` has the items for scenarios, and introduces them. The others are for the runner:
-//! a [`Referee`] collects the verdict, and an [`Observer`] gets each [`Event`].
+//! `lab_harness::cluster` re-exports and introduces the items that scenarios use. The others are
+//! for the runner: a [`Referee`] collects the data for the verdict, and an [`Observer`] gets each
+//! [`Event`].
 //!
-//! `core` serves every lab. `kvsrv`, `raft`, `kv` and `ctrler` each add one kind of group. `scripted` builds on
-//! `raft`, and `sharded` on `kv` and `ctrler`.
+//! `core` serves every lab. `kvsrv`, `raft`, `kv` and `ctrler` each add one kind of group.
+//! `scripted` builds on `raft`, and `sharded` on `kv` and `ctrler`.
 //!
 //! No method waits while it holds a lock of the harness. Student code never runs on a thread of the
 //! harness: every call to a server runs on a thread of that server.

@@ -1,4 +1,4 @@
-//! The submission under test, without its types. Its functions run student code, so the harness
+//! The submission under test, with its types erased. Its functions run student code, so the harness
 //! only calls them on threads of a server or client.
 
 use std::sync::Arc;
@@ -14,7 +14,7 @@ use labrt::channel::bounded;
 
 use crate::capability::Capability;
 
-/// A crate that students write. Its name is that of the variant, in lower case.
+/// A crate that students write. The crate's name is the variant's name in lower case.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum StudentCrate {
@@ -72,7 +72,8 @@ pub(crate) struct ShardKvSubmission {
     pub(crate) make_clerk: fn(Handles) -> Box<dyn ShardKvClerk>,
 }
 
-/// The ways from a server or a clerk of a sharded service to the controller and to the groups.
+/// The handles through which a server or clerk of a sharded service reaches the controller and the
+/// groups.
 pub(crate) type Handles = (Arc<dyn Controller>, Arc<dyn Directory>);
 
 pub(crate) type MakeCtrlerClerk = fn(Vec<ClientEnd>) -> Box<dyn CtrlerClerk>;
@@ -85,7 +86,8 @@ type MakeShardKvServer = fn(
     Handles,
 ) -> Arc<dyn ShardKvServer>;
 type MakeLock = fn(Box<dyn VersionedStore>, &str) -> Box<dyn NamedLock>;
-/// With an initial configuration, it calls `make_with_voters`, which may not be written.
+/// Makes a Raft. Given initial voters, it calls `make_with_voters`, and returns `None` if the
+/// student has not written that method.
 pub(crate) type MakeRaft = fn(
     Vec<ClientEnd>,
     usize,
@@ -181,19 +183,22 @@ impl Submission {
         Self { shardkv: Some(shardkv), ..self }
     }
 
-    /// For servers that may assume that nobody calls them after `kill`. Faults only crash them.
+    /// Declares that the servers may assume that nobody calls them after `kill`. Faults then only
+    /// crash them.
     #[doc(hidden)]
     pub fn without_calls_after_kill(self) -> Self {
         Self { serves_after_kill: false, ..self }
     }
 
-    /// For a submission that `lacks` these capabilities. Run only the tests that need none of them.
+    /// Declares that the submission `lacks` these capabilities. Run only the tests that need none
+    /// of them.
     #[doc(hidden)]
     pub fn lacking(self, lacks: &'static [Capability]) -> Self {
         Self { lacks, ..self }
     }
 
-    /// Whether all its votes and entries should have the fields of Figure 2.
+    /// Whether the submission's RequestVote and AppendEntries are expected to have the fields of
+    /// Figure 2.
     #[doc(hidden)]
     pub fn claims_figure2(&self) -> bool {
         !self.lacks.contains(&Capability::VoteFields)
@@ -211,13 +216,14 @@ impl Submission {
         }
     }
 
-    /// Whether `krate` belongs to an optional lab of which it has no crate.
+    /// Whether `krate` belongs to an optional lab of which the submission has no crate.
     pub fn lacks_lab_of(&self, krate: StudentCrate) -> bool {
         OPTIONAL_LABS.iter().any(|lab| lab.contains(&krate) && !lab.iter().any(|it| self.has(*it)))
     }
 
-    /// Leaves only the `crates` that a test declares, if it declares any. So a test with a wrong
-    /// declaration fails for the reference, and not only for a student who lacks the other crate.
+    /// Keeps only the `crates` that a test declares, if it declares any. A test with a wrong
+    /// declaration then fails for the reference solution too, and not only for a student who lacks
+    /// the other crate.
     #[doc(hidden)]
     pub fn limited_to(self, crates: &[StudentCrate]) -> Self {
         let is_kept = |krate| crates.is_empty() || crates.contains(&krate);

@@ -1,5 +1,5 @@
-//! The requests of clients whose operation takes long, and their answers. If one hangs, they show
-//! where it is stuck.
+//! Records the requests and replies of slow client operations. If an operation hangs, the failure
+//! report uses them to show where it is stuck.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -9,7 +9,7 @@ use lab_rules::{counted, seconds};
 use labgob::Value;
 use labrpc_host::{Event, Stage};
 
-/// Most operations end sooner, so they cost no copies.
+/// Recording begins when an operation has taken this long. Most end sooner, and cost no copies.
 const LONG: Duration = Duration::from_millis(500);
 const SERVERS_MAX: usize = 7;
 const REPLY_CHARS_MAX: usize = 80;
@@ -21,7 +21,7 @@ pub(crate) struct Attempts(BTreeMap<u32, Operation>);
 struct Operation {
     client: usize,
     called: Duration,
-    /// By the name of the server.
+    /// The requests and replies so far, by the name of the server.
     asked: BTreeMap<String, Exchange>,
 }
 

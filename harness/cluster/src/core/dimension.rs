@@ -1,6 +1,6 @@
 //! A parameter of the simulation: a size, a rate or a duration that the seed draws once in a trial.
 //!
-//! The runner can move a parameter back towards its ordinary value, to shrink a failure.
+//! To shrink a failure, the runner can move a parameter back towards its ordinary value.
 
 use std::collections::BTreeMap;
 
@@ -9,12 +9,12 @@ use lab_record::Parameter;
 /// A parameter that the seed draws.
 #[derive(Debug)]
 pub struct Dimension {
-    /// Its name in the table on the page of its lab.
+    /// The parameter's name, as the table on the page of its lab gives it.
     pub name: &'static str,
-    /// Its values, each with its weight in the draw. The ordinary one is first. A value's place in
-    /// this list is its *level*.
+    /// The possible values, each with its weight in the draw. The ordinary value comes first. A
+    /// value's position in this list is its *level*.
     pub values: &'static [(u64, u32)],
-    /// A value in words that follow "with".
+    /// Describes a value, in a phrase that can follow "with".
     pub words: fn(u64) -> String,
 }
 
@@ -24,25 +24,25 @@ impl Dimension {
     }
 }
 
-/// The level that a trial gives a parameter, instead of the drawn one.
+/// The runner's choice for a parameter in one trial. It overrides the drawn level.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Choice {
-    /// A place in [`Dimension::values`].
+    /// An index into [`Dimension::values`].
     pub level: usize,
     /// Whether the same trial is known to pass with the ordinary value.
     pub is_needed: bool,
-    /// A value between the levels. It replaces that of `level` in the search for a threshold.
+    /// A value between two levels. It replaces the value of `level` in the search for a threshold.
     pub value: Option<u64>,
-    /// Where the same trial begins to fail, if that is known.
+    /// The values between which the same trial begins to fail, if they are known.
     pub threshold: Option<Threshold>,
 }
 
 /// Two values of a parameter. A limit in the submission may lie between them.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Threshold {
-    /// The trial passes with this one.
+    /// The trial passes with this value.
     pub passes: u64,
-    /// It fails with this larger one.
+    /// The trial fails with this larger value.
     pub fails: u64,
 }
 

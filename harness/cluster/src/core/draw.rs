@@ -16,7 +16,8 @@ impl World {
         self.draw_up_to(dimension, usize::MAX)
     }
 
-    /// Like [`World::draw`], but draws no level above `level_max`. The first draw of a trial decides.
+    /// Like [`World::draw`], but draws no level above `level_max`. If the trial has already drawn
+    /// this parameter, returns that value.
     pub fn draw_up_to(&self, dimension: &'static Dimension, level_max: usize) -> u64 {
         if let Some(value) = self.drawn(dimension) {
             return value;

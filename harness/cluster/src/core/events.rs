@@ -1,4 +1,4 @@
-//! The events of a run, for its one observer.
+//! The events that a run reports to its observer, if it has one.
 
 use std::fmt;
 use std::sync::Arc;
@@ -13,13 +13,14 @@ use labapi::{Config, SaveChange, Started, State};
 
 /// Sees everything that happens in a run. It must not wait, and it changes no step of the run.
 pub trait Observer: Send + Sync {
-    /// The run begins on the calling thread. `directory` will have the names of its parties.
+    /// Called when the run begins, on the run's thread. `directory` later gets the names of the
+    /// servers and clients.
     fn begin(&self, directory: &Arc<Parties>);
-    /// Something has happened that is no message.
+    /// Called for each event other than a message.
     fn see(&self, event: Event);
-    /// A message has reached a stage. The checkers see it afterwards.
+    /// Called when a message reaches a stage of its delivery, before the checkers see it.
     fn see_message(&self, transit: &Transit<'_>);
-    /// The calling thread has saved these bytes, and they are new.
+    /// Called on the saving thread for each save that changes the saved bytes.
     fn see_save(&self, _change: SaveChange, _raft_state: &[u8], _snapshot: &[u8]) {}
 }
 
@@ -27,7 +28,7 @@ pub trait Observer: Send + Sync {
 pub enum Event {
     /// The scenario adds a group.
     Group(Arc<Members>),
-    /// The voters of this group can change, and these are the first.
+    /// The voters of this group can change, and this is their initial configuration.
     InitialVoters(GroupIndex, ServerSet),
     /// Something happens to one server.
     Server(ServerId, ServerEvent),
@@ -37,7 +38,7 @@ pub enum Event {
     CutsEnd,
     /// A client begins an operation.
     Calls(usize, ClientRequest),
-    /// The operation of a client ends, with this answer in words.
+    /// The operation of a client ends. The text describes its answer.
     Returns(usize, String),
     /// The controller has a new configuration.
     Configuration(Config),
@@ -50,7 +51,7 @@ pub enum Event {
         /// The configuration in the answer.
         got: u64,
     },
-    /// The scenario says what it does next.
+    /// The scenario describes its next step.
     Step(String),
     /// A rule is broken, and the run goes on.
     Warning(Violation),
@@ -60,70 +61,70 @@ pub enum Event {
 
 /// An event of one server.
 pub enum ServerEvent {
-    /// An incarnation begins on the machine with this number.
+    /// The server starts a new incarnation on the machine with this number.
     Starts(u32),
-    /// Its machine crashes.
+    /// The server's machine crashes.
     Crashes,
-    /// Whether its messages to this peer pass from now on.
+    /// The link from the server to this peer is enabled (`true`) or disabled.
     Link(usize, bool),
-    /// Whether its threads are stalled from now on.
+    /// Stalls of the server's threads begin (`true`) or end.
     Stalls(bool),
-    /// It returns its state to the test.
+    /// The server returns its state to the test.
     Tells(State),
-    /// Its `start` accepts a command.
+    /// The server's `start` accepts a command.
     Accepts(Started),
-    /// It saves something new.
+    /// The server makes a save that changes its saved state.
     Saves(SaveChange),
-    /// It applies this index, with this command in words.
+    /// The server applies the entry at this index. The text shows the command.
     Delivers(u64, String),
-    /// It applies an index that no log can have.
+    /// The server applies an index that no log can have.
     DeliversNoEntry(u64),
-    /// It applies a snapshot up to this index.
+    /// The server applies a snapshot up to this index.
     DeliversSnapshot(u64),
-    /// Its service makes a snapshot up to this index.
+    /// The server's service makes a snapshot up to this index.
     Snapshots(u64),
     /// The test calls `snapshot` with an index for which there may be a snapshot already.
     SnapshotsAgain(u64),
-    /// The test asks it to make this peer its successor.
+    /// The test asks the server to transfer its leadership to this peer.
     TransferBegins(usize),
-    /// It declines that.
+    /// The server declines the transfer.
     TransferDeclined(Declined),
     /// The test calls `confirm_read` at this time.
     ReadBegins(Duration),
-    /// That call returns.
+    /// `confirm_read` returns.
     ReadEnds(OpenRead, Result<u64, Declined>),
     /// The test calls `change_voters` with this target configuration.
     GetsTarget(ServerSet),
-    /// That call returns.
+    /// `change_voters` returns.
     AnswersTarget(ServerSet, Result<(), Declined>),
-    /// Its `voters_at` answers.
+    /// The server's `voters_at` returns.
     NamesVoters(VotersAnswer, AskedFor),
 }
 
-/// The thing for which a service calls `voters_at`.
+/// The reason why a service calls `voters_at`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum AskedFor {
-    /// An entry that it has just received.
+    /// The service has just received an entry.
     Entry {
         /// Whether the command is not empty.
         has_command: bool,
     },
-    /// A snapshot that it has just received.
+    /// The service has just received a snapshot.
     Snapshot,
-    /// A snapshot that it has just made.
+    /// The service has just made a snapshot.
     OwnSnapshot,
 }
 
 /// An operation of a client.
 #[derive(Clone)]
 pub enum ClientRequest {
-    /// For a key/value service with a log.
+    /// A request to a replicated key/value service.
     Kv(KvInput),
-    /// For this key of the server of lab 1.
+    /// A request for this key, to the single server of lab 1.
     Versioned(String, versions::Request),
-    /// For this configuration of the controller, or for the latest.
+    /// A query of the controller for this configuration, or for the latest.
     Query(Option<u64>),
-    /// Any other, in words.
+    /// Any other request, with its description.
     Other(String),
 }
 
@@ -143,7 +144,7 @@ impl fmt::Display for ClientRequest {
     }
 }
 
-/// A value grows at its end, so only the end is shown.
+/// Quotes the last characters of `value`. Appends grow a value at its end, so that part is new.
 pub(crate) fn end_of(value: &str) -> String {
     const CHARS_MAX: usize = 12;
     match value.char_indices().nth_back(CHARS_MAX - 1) {

@@ -8,7 +8,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 pub struct Flag(Arc<AtomicBool>);
 
 impl Flag {
-    /// Returns whether it was set before.
+    /// Sets the flag, and returns whether it was already set.
     pub fn set(&self) -> bool {
         self.0.swap(true, Ordering::Relaxed)
     }

@@ -1,4 +1,5 @@
-//! A group of servers that run one Raft together: names them, calls them, and reports their violations.
+//! A group of servers that run one Raft together. This file names the servers, calls them, and
+//! reports their violations. An *incarnation* is a server from one start to its next crash.
 
 use std::ops::{Deref, Range};
 use std::sync::Arc;
@@ -19,7 +20,7 @@ use super::referee::ServerStatus;
 use super::server::{Incarnation, is_of_harness};
 use super::world::World;
 
-/// A call that has waited this long will never return.
+/// A call that has not returned after this time counts as hung.
 pub(super) const HANGS: Duration = Duration::from_secs(20);
 
 /// The name of the only call that may wait.
@@ -27,7 +28,7 @@ pub(crate) const CONFIRM_READ: &str = "confirm_read";
 
 /// The kind of servers in a group, with the data that only this kind needs.
 pub trait GroupKind: Sized + Send + Sync + 'static {
-    /// The servers, as `labapi` describes them.
+    /// The `labapi` trait of the servers.
     type Server: ?Sized + Send + Sync + 'static;
 
     /// Whether the servers run a Raft. If not, reports show no role, term or log for them.
@@ -47,7 +48,7 @@ pub trait GroupKind: Sized + Send + Sync + 'static {
         0
     }
 
-    /// The checks of this kind after the scenario has ended.
+    /// Runs the final checks for this kind of group, after the scenario has ended.
     fn check_at_end(_group: &Group<Self>) {}
 }
 
@@ -84,7 +85,7 @@ pub(crate) struct Slot<S: ?Sized> {
     pub(crate) incarnations: u32,
     /// The saved state of the last incarnation, while the server is down.
     pub(super) saved: Persister,
-    /// The peers and the stalls that the next incarnation has already while it is being made.
+    /// The peers to connect and the stalls to apply before the next incarnation's `make` runs.
     pub(super) at_start: Option<(Vec<usize>, Stalls)>,
 }
 
@@ -154,14 +155,15 @@ impl<K: GroupKind> Group<K> {
         &self.shared.members.names[server]
     }
 
-    /// These words, and the name of the group if the run has several.
+    /// Prefixes `text` with the group's label, if it has one. Labels tell the groups of a run
+    /// apart.
     #[doc(hidden)]
     pub fn with_label(&self, text: &str) -> String {
         let label = self.shared.members.label.as_ref();
         label.map_or_else(|| text.to_owned(), |label| format!("{label}: {text}"))
     }
 
-    /// The place of `server` among all servers of the run.
+    /// The index of `server` among the servers of all groups of the run.
     pub(crate) fn lane(&self, server: usize) -> usize {
         self.shared.members.offset + server
     }
@@ -174,7 +176,8 @@ impl<K: GroupKind> Group<K> {
         self.referee.note(|notes| notes.servers[self.lane(server)])
     }
 
-    /// The name of the end through which server `from` sends to server `to` in this `incarnation`.
+    /// The name of the `ClientEnd` through which this `incarnation` of server `from` calls server
+    /// `to`.
     ///
     /// Each incarnation has new ends, so a message of an earlier one cannot be sent again.
     pub(crate) fn end_name(&self, from: usize, to: usize, incarnation: u32) -> String {
@@ -186,12 +189,13 @@ impl<K: GroupKind> Group<K> {
         check.unwrap_or_else(|it| self.referee.charge(it.in_group(&self.shared.members)));
     }
 
-    /// Fails the test with this violation. After a minor one, the scenario goes on to look for harm.
+    /// Fails the test with this violation. If the violation is minor, this returns, so that the
+    /// scenario can go on to look for harm.
     pub fn report(&self, violation: Violation) {
         self.check(Err(violation));
     }
 
-    /// Ends the test with this violation. Its numbers of servers are those of this group.
+    /// Ends the test with this violation. The server numbers in it refer to this group.
     pub fn fail_with(&self, violation: Violation) -> ! {
         self.referee.fail(violation.in_group(&self.shared.members))
     }
@@ -235,7 +239,8 @@ impl<K: GroupKind> Group<K> {
         Some(state)
     }
 
-    /// Scenarios calculate with the terms that a server returns.
+    /// Fails the test if `server` has returned an impossibly high term. Scenarios do arithmetic on
+    /// these terms.
     pub(crate) fn check_term_possible(&self, server: usize, term: u64) {
         if TERM_LIMIT <= term {
             let expected = format!("a term of server {server} that its elections can have reached");
@@ -257,7 +262,8 @@ impl<K: GroupKind> Group<K> {
         self.is_running(server) && !self.checkers().look_up(|known| known.is_killed(server))
     }
 
-    /// Waits for the next such trigger of `server` or of any, at most for `limit`. Returns its server.
+    /// Waits at most `limit` for the next such trigger at `server`, or at any server if that is
+    /// `None`. Returns the server at which the trigger happened.
     #[track_caller]
     pub fn wait_for_occasion(
         &self,
@@ -280,13 +286,14 @@ impl<K: GroupKind> Group<K> {
         &self.shared.checkers
     }
 
-    /// An incarnation of a server has told its state; `term_min` is the lowest term that it could tell.
+    /// Passes a state that a server has returned to the observer and the checkers. `term_min` is
+    /// the lowest term that this state may have.
     pub(crate) fn state_returned(&self, (who, term_min): (ServerIncarnation, u64), state: State) {
         self.emit(who.server, || ServerEvent::Tells(state));
         self.checkers().judge(who.server, |known| known.state_returned(who, state, term_min));
     }
 
-    /// No call may wait for its server forever.
+    /// Fails the test if a call to one of the servers has hung.
     pub fn check_all_answer(&self) {
         if let Some(violation) = self.hanging_call() {
             self.fail_with(violation);

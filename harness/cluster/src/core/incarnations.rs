@@ -22,8 +22,8 @@ impl<K: GroupKind> Group<K> {
     }
 
     /// Starts `server` with the state that it last saved, without connecting it. If it still runs,
-    /// it crashes first. `prepare` gets the new incarnation and the saved state. It returns the function
-    /// that makes the server on its machine.
+    /// it crashes first. `prepare` gets the new incarnation and the saved state, and returns a
+    /// function that makes the server. That function runs on the server's machine.
     pub(crate) fn begin_incarnation<M>(
         &self,
         server: usize,
@@ -84,7 +84,8 @@ impl<K: GroupKind> Group<K> {
         self.update(server, |status| status.standing = Standing::Crashed);
     }
 
-    /// Crashes `server` after this many steps. Does nothing under the real clock.
+    /// Crashes `server` after its machine has run this many more steps. Does nothing under the real
+    /// clock.
     pub fn crash_in_steps(&self, server: usize, steps: u64) {
         if let Some(incarnation) = self.incarnation(server) {
             incarnation.machine.crash_at_step(incarnation.machine.steps() + steps);
@@ -107,7 +108,8 @@ impl<K: GroupKind> Group<K> {
         self.incarnation(server).is_some()
     }
 
-    /// Whether the machine of `server` is up.
+    /// Whether `server` is up and its machine has not crashed. Unlike `is_up`, this notices a crash
+    /// that `crash_in_steps` or `crash_at_new_snapshot` has scheduled.
     pub fn is_running(&self, server: usize) -> bool {
         self.incarnation(server).is_some_and(|incarnation| !incarnation.machine.is_crashed())
     }

@@ -24,7 +24,8 @@ use crate::submission::Submission;
 /// The classic battery compares the time only at the end of a test. This one ends the test at the
 /// limit, so a server that never answers is a failure and not a hang.
 const TEST_LIMIT: Duration = Duration::from_secs(120);
-/// How often the harness looks for calls and operations that hang, so that such a test ends early.
+/// How many times within `TEST_LIMIT` the harness looks for hung calls and operations, so that a
+/// hung test ends early.
 const LOOKS: u32 = 6;
 
 /// The two classic settings of the network.
@@ -160,12 +161,14 @@ impl Lab {
         k_service::check_none_hangs(self.history.lock().operations(), now()).err()
     }
 
-    /// Under the real clock, the grader would stop a longer run.
+    /// Whether the test may exceed `TEST_LIMIT` while it makes progress. Under the real clock it
+    /// may not, because the grader would stop the run.
     fn may_take_long(&self) -> bool {
         clock() == Some(Clock::Virtual) && self.referee.note(|notes| notes.limits_each_round)
     }
 
-    /// A number that grows unless the scenario is blocked. Each wait that pauses has a limit of its own.
+    /// A counter that grows unless the scenario is blocked. Pauses count as progress, because each
+    /// wait that polls has a limit of its own.
     fn progress(&self) -> u64 {
         self.pause_count.load(Relaxed) + self.command_count()
     }
@@ -181,8 +184,8 @@ impl Lab {
         self.groups.lock().clone()
     }
 
-    /// Messages take `latency` under the virtual clock. Under the real clock, the threads themselves
-    /// take time.
+    /// Makes the network reliable or unreliable. Messages take `latency` only under the virtual
+    /// clock: under the real clock, the threads themselves take time.
     pub(crate) fn set_network(&self, net: Net, latency: Delay) {
         self.network().set_reliable(net == Net::Reliable);
         if clock() == Some(Clock::Virtual) {
@@ -190,8 +193,8 @@ impl Lab {
         }
     }
 
-    /// Adds a group whose servers have not started yet. A later group without a `label` gets its
-    /// number as one.
+    /// Adds a group whose servers have not started yet. If it is not the first group and has no
+    /// `label`, its number becomes its label.
     pub(crate) fn add_group<K: GroupKind>(
         &self,
         kind: K,
@@ -233,7 +236,7 @@ impl Lab {
         self.check_linearizable();
         groups.iter().for_each(|group| group.check_at_end());
         groups.iter().for_each(|group| group.kill_all());
-        // The test can still fail up to here.
+        // The figures are stored last, because the test can still fail up to here.
         self.referee.note(|notes| notes.figures = figures);
     }
 }

@@ -1,5 +1,5 @@
-//! Restarts and changes of the leader that need nothing but the state of the servers. So they work
-//! for every kind of group.
+//! Restarts servers and changes the leader. These methods only call the servers' `state`, so they
+//! work for every kind of group.
 
 use super::group::{Group, GroupKind};
 
@@ -24,7 +24,8 @@ impl<K: GroupKind> Group<K> {
         self.leader_among(&others)
     }
 
-    /// Lets another server lead, without a crash. The former leader has time to catch up.
+    /// Makes another server the leader, without a crash, and gives the former leader time to catch
+    /// up.
     pub fn replace_leader(&self) {
         self.isolate(self.leader());
         self.connect_all();

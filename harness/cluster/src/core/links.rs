@@ -1,4 +1,4 @@
-//! The links of a group, and the messages on them.
+//! Connects and partitions the servers of a group, and holds back or watches their messages.
 
 use lab_messages::Envelope;
 use lab_record::evidence::Standing;
@@ -9,7 +9,8 @@ use super::events::ServerEvent;
 use super::group::{Group, GroupKind};
 
 impl<K: GroupKind> Group<K> {
-    /// Enables or disables all ends between two groups, in both directions.
+    /// Enables or disables all links between the servers of `group` and `others`, in both
+    /// directions.
     pub(crate) fn link(&self, group: &[usize], others: &[usize], enabled: bool) {
         for &one in group {
             for &other in others {
@@ -40,7 +41,7 @@ impl<K: GroupKind> Group<K> {
         self.divide(&[side]);
     }
 
-    /// Makes an end to `server` for the test itself.
+    /// Makes a `ClientEnd` with this `name`, through which the test itself can call `server`.
     pub fn make_extra_end(&self, name: &str, server: usize) {
         self.network().make_end(name, self.name(server));
         self.network().enable(name, true);

@@ -1,7 +1,8 @@
 //! Measures what each server keeps: its memory, its threads and its saved state.
 //!
-//! The threads of a server also run the checkers, and they pass messages to other servers. So a count
-//! of their allocations would not tell what the server keeps. The bytes that its crash frees do.
+//! A server's threads also run the checkers, and pass messages to other servers, so counting their
+//! allocations would not show what the server keeps. Instead, this file crashes the server, and
+//! measures the bytes that the crash frees.
 
 use lab_rules::{Breach, Violation, counted};
 use labrt::thread;
@@ -24,8 +25,8 @@ struct Footprint {
 }
 
 impl<K: GroupKind> Group<K> {
-    /// Calls `work` with a few operations, and then with many more. No server may keep much more
-    /// after the second time. All servers restart after each time.
+    /// Calls `work` with a few operations, and then with many more. Fails the test if a server
+    /// keeps much more after the second round. All servers restart after each round.
     pub fn check_no_growth(&self, few: usize, more: usize, mut work: impl FnMut(usize)) {
         work(few);
         let before = self.largest_footprint();
@@ -66,7 +67,7 @@ impl<K: GroupKind> Group<K> {
 
     /// Crashes each server to measure it, and then restarts all.
     fn footprints(&self) -> Vec<Footprint> {
-        // The followers catch up, and the waits of the last operations end.
+        // Let the followers catch up, and the waits of the last operations end.
         self.sleep_ms(5000);
         let footprints = self.all().map(|server| self.crash_and_measure(server)).collect();
         self.restart_servers(&self.everyone());

@@ -1,4 +1,4 @@
-//! Tells the observer of a run about the servers of a group.
+//! Reports the events of a group's servers to the observer of the run.
 
 use lab_messages::ServerId;
 use labapi::SaveChange;
@@ -12,7 +12,8 @@ impl<K: GroupKind> Group<K> {
         self.referee.emit(|| Event::Server(ServerId { group: self.id(), number }, event()));
     }
 
-    /// A server starts on `machine`. Returns the function that tells of its saves.
+    /// Reports that a server starts on `machine`, and arranges to report its crash. Returns the
+    /// callback that reports its saves.
     pub(crate) fn observe_incarnation(
         &self,
         number: usize,

@@ -17,7 +17,7 @@ use parking_lot::Mutex;
 const CHECK_EVERY: Duration = Duration::from_millis(25);
 const READ_LOAD_EVERY: Duration = Duration::from_secs(1);
 
-/// A shorter delay is normal for a timer.
+/// A timer that is at most this late counts as on time.
 const ON_TIME: Duration = Duration::from_millis(1);
 /// After a [`SPIKE`], the cluster may need an election timeout, and one more for a split vote, until
 /// it has a leader again.
@@ -39,17 +39,17 @@ pub(crate) struct OverloadMeter {
     checks: Vec<TimerCheck>,
     /// The open file with the load of the machine.
     load_file: Option<File>,
-    /// The last load of the machine, and its time.
+    /// The last reading of the machine's load, and when it was taken.
     load: Option<(Duration, Load)>,
-    /// The times in which other processes had the machine.
+    /// The intervals that other processes took from this run.
     taken: Vec<Range<Duration>>,
-    /// Whether a rule is broken. The first violation counts.
+    /// Whether a violation has been recorded. Only the first one counts.
     is_over: bool,
     result: Overload,
 }
 
-/// Checks again and again how late a timer of the harness is. Timers of the submission would not
-/// do: if it sends nothing, it may have none. Does nothing under the virtual clock.
+/// Measures periodically how late a timer of the harness fires. The submission's timers are of no
+/// use here: a submission that sends nothing may have none. Does nothing under the virtual clock.
 pub(crate) fn watch(meter: Arc<Mutex<OverloadMeter>>) {
     if clock() == Some(Clock::Real) {
         meter.lock().check_timer(now(), cpu_time());
@@ -58,7 +58,7 @@ pub(crate) fn watch(meter: Arc<Mutex<OverloadMeter>>) {
 }
 
 impl OverloadMeter {
-    /// A thread of the harness was ready to run, but got no core during this time.
+    /// Records that a thread of the harness was ready to run from `from` to `to`, but got no core.
     ///
     /// The run itself can cause this, if it keeps all cores busy. So [`Overload::excuses`] does not
     /// excuse a run that has used much CPU time.
@@ -68,7 +68,7 @@ impl OverloadMeter {
         }
     }
 
-    /// A rule is broken now. `limit` is the missed limit, if there is one.
+    /// Records that a rule is broken now. `limit` is the missed time limit, if there is one.
     pub(crate) fn breach(&mut self, limit: Option<Duration>) {
         if std::mem::replace(&mut self.is_over, true) {
             return;
@@ -81,7 +81,7 @@ impl OverloadMeter {
         self.result.missed = limit.map(|limit| self.missed(limit, at));
     }
 
-    /// The use of the machine during this limit, which was missed at `at`.
+    /// Sums up the lost time and the run's own CPU time during the `limit` that ran out at `at`.
     fn missed(&mut self, limit: Duration, at: Duration) -> MissedLimit {
         let began = at.saturating_sub(limit);
         let lost = self.taken_within(began..at);
@@ -97,8 +97,9 @@ impl OverloadMeter {
         (report.clock == Clock::Real).then_some(overload)
     }
 
-    /// Checks the timer. CPU time of this process since the last check does not count. Otherwise a
-    /// run could wake hundreds of threads for a moment, and get an excuse for a second.
+    /// Records how late the timer has fired, minus the CPU time of this process since the last
+    /// check. Otherwise a run could wake hundreds of threads for a moment, and be excused for a
+    /// second.
     fn check_timer(&mut self, now: Duration, own_cpu: Duration) {
         let last = self.checks.last().copied();
         let due = last.map_or(now, |last| last.at + CHECK_EVERY);
@@ -153,13 +154,14 @@ impl OverloadMeter {
     }
 }
 
-/// The work of the whole machine since it started.
+/// The CPU usage of the whole machine since it booted.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 struct Load {
     /// The time of all cores together, and the part that other processes used.
     all: Duration,
     others: Duration,
-    /// Whether four threads per core are ready to run. Otherwise the machine is only busy.
+    /// Whether at least four threads per core are ready to run. With fewer, the machine is merely
+    /// busy.
     has_queue: bool,
 }
 
@@ -177,8 +179,8 @@ impl Load {
         Some(Self { all, others, has_queue: 4 * cores <= ready.parse().ok()? })
     }
 
-    /// Whether other processes have used nine tenths of all cores since then, and threads still
-    /// wait.
+    /// Whether other processes have used nine tenths of all cores since `before`, and threads still
+    /// wait for a core.
     fn is_crowded_since(self, before: Self) -> bool {
         let all = self.all.saturating_sub(before.all);
         let others = self.others.saturating_sub(before.others);
@@ -186,7 +188,7 @@ impl Load {
     }
 }
 
-/// Only a Unix tells the CPU time.
+/// Returns zero, because the harness can read the CPU time only on Unix.
 #[cfg(not(unix))]
 pub fn cpu_time() -> Duration {
     Duration::ZERO
@@ -202,16 +204,16 @@ mod tests {
         Duration::from_millis(ms)
     }
 
-    /// How much of a limit of six seconds these times take, in milliseconds. The limit is missed at
-    /// 10 s.
+    /// The milliseconds that these intervals take from a limit of six seconds, which runs out at 10
+    /// s.
     fn lost_ms(taken: &[(u64, u64)]) -> u128 {
         let taken = taken.iter().map(|(from, to)| ms(*from)..ms(*to)).collect();
         let mut measured = OverloadMeter { taken, ..OverloadMeter::default() };
         measured.taken_within(ms(10_000) - LIMIT..ms(10_000)).as_millis()
     }
 
-    /// Whether a run is excused that misses the limit after a minute on a crowded machine. It used
-    /// this much of a core before the limit began, and then.
+    /// Whether a run is excused if it misses the limit after a minute on a crowded machine. The
+    /// arguments are the shares of a core that the run used before and during the limit.
     fn excuses_after_a_minute(share_before: f64, share_in_limit: f64) -> bool {
         let mut meter = OverloadMeter::default();
         let mut own_cpu = Duration::ZERO;

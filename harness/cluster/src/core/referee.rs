@@ -33,12 +33,13 @@ pub struct Referee {
     fails_for: Box<dyn Fn(Breach) -> bool + Send + Sync>,
 }
 
-/// The facts that every run keeps for its verdict, also without an observer.
+/// The facts that every run keeps for its verdict, even without an observer.
 #[derive(Clone, Default)]
 pub struct Notes {
     /// The violation that has ended the run.
     pub violation: Option<Violation>,
-    /// Whether the run goes on after a minor violation, so that this hides no harm.
+    /// Whether the run continues after a minor violation, so that the violation cannot hide later
+    /// harm.
     pub defers_minor: bool,
     /// The first minor violation. It fails the run at its end, unless harm does so first.
     pub deferred: Option<Violation>,
@@ -49,29 +50,33 @@ pub struct Notes {
     pub suspect: Option<&'static str>,
     /// The cost of a run that has passed.
     pub figures: Figures,
-    /// A remark for the reader of a failure, for example that the test scripts some of the servers.
+    /// A description of the test's setup for the failure report, such as which servers are
+    /// scripted.
     pub stage: Option<String>,
-    /// All groups, by their places.
+    /// All groups, in the order in which they were added.
     pub groups: Vec<Arc<Members>>,
     /// The servers of all groups, one group after the other.
     pub servers: Vec<ServerStatus>,
     /// The violations that did not fail this test, each kind once.
     pub warnings: Vec<Violation>,
-    /// Other facts that belong to every verdict.
+    /// Other notes that the report shows, whatever the verdict is.
     pub remarks: Vec<Note>,
     /// The drawn steps of a randomized test.
     pub steps: Steps,
-    /// Its drawn sizes, rates and durations.
+    /// The drawn sizes, rates and durations.
     pub dimensions: Drawn,
     /// Whether the scenario gives each wait a limit of its own, instead of the limits of a test.
     pub(crate) has_own_limits: bool,
-    /// Whether the test may take any time, as long as each of its rounds is in time.
+    /// Whether the test may exceed its overall time limit, as long as each of its rounds ends in
+    /// time.
     #[doc(hidden)]
     pub limits_each_round: bool,
-    /// Whether the run has failed for a follower that may only lag until the next command.
+    /// Whether the run has failed because a follower has not applied an entry. That follower may
+    /// merely lag until the next command.
     #[doc(hidden)]
     pub may_be_lag: bool,
-    /// Whether this trial tries that command. It would hide the cause, so only an extra trial does.
+    /// Whether this trial submits another command, to see if a lagging follower catches up. That
+    /// would hide the cause of the failure, so only an extra trial does it.
     #[doc(hidden)]
     pub tries_next_command: bool,
     /// Whether the scenario has stalled any threads.
@@ -101,7 +106,7 @@ pub struct Notes {
     pub has_lost_state: bool,
     /// The latent violations that a group has survived many times.
     pub frequent_hazards: Vec<Breach>,
-    /// The reason why no order explains the answers of the clients.
+    /// The evidence that the clients' history is not linearizable.
     pub evidence: Option<Evidence>,
     /// The owners of the shards and their answers, if the service is sharded.
     pub shard_notes: Option<ShardNotes>,
@@ -129,7 +134,7 @@ impl Notes {
 /// A server at the end of a run.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct ServerStatus {
-    /// Its role, term and commit index.
+    /// The server's role, term and commit index, as its messages and answers show them.
     pub shown: ShownState,
     /// The last index that it applied in this incarnation.
     pub applied: Option<u64>,
@@ -164,9 +169,10 @@ impl Referee {
         }
     }
 
-    /// Ends the run, because a rule is broken. The first violation counts.
+    /// Ends the run with this violation. If there are several, the first one counts.
     pub fn fail(&self, violation: Violation) -> ! {
-        // Another seed would replace an undecided run, and the deferred violation would be lost.
+        // The runner would replace an undecided run by one with another seed, and so lose the
+        // deferred violation.
         if [Breach::NOT_REACHED, Breach::NOT_DECIDED].contains(&violation.breach) {
             self.note(|notes| notes.has_missed = violation.breach == Breach::NOT_REACHED);
             self.fail_if_deferred();
@@ -174,8 +180,9 @@ impl Referee {
         labrt_host::fail(self.found(violation.at(now())))
     }
 
-    /// The violation of a follower that has not applied an entry. `catches_up` gives the next command, and
-    /// returns whether the follower applies the entry then.
+    /// Classifies the `violation` of a follower that has not applied an entry. In a trial that
+    /// tries the next command, `catches_up` submits one, and returns whether the follower then
+    /// applies the entry. If it does, the violation is marked as mere lag.
     pub(crate) fn of_lag(&self, violation: Violation, catches_up: impl Fn() -> bool) -> Violation {
         self.note(|notes| notes.may_be_lag = true);
         if self.note(|notes| notes.tries_next_command) && catches_up() {
@@ -185,7 +192,7 @@ impl Referee {
         }
     }
 
-    /// Ends the run if it has had a minor violation.
+    /// Ends the run with the deferred minor violation, if there is one.
     pub fn fail_if_deferred(&self) {
         if let Some(violation) = self.note(|notes| notes.deferred.clone()) {
             self.note(|notes| notes.warnings.retain(|it| it.breach != violation.breach));
@@ -193,7 +200,8 @@ impl Referee {
         }
     }
 
-    /// Keeps a violation that fails the test for the end of the run. Returns whether the run can go on.
+    /// Defers a minor violation that fails the test until the end of the run, if that is possible.
+    /// Returns whether the run can go on.
     fn defer(&self, violation: &Violation) -> bool {
         // Overload can excuse a missed limit only at the moment when it is missed.
         let may_be_excused = !violation.breach.is_safety() && clock() == Some(Clock::Real);
@@ -208,13 +216,13 @@ impl Referee {
         })
     }
 
-    /// Whether the run has gone on after this violation.
+    /// Whether the run has already recorded a violation of this kind, and has continued after it.
     pub fn has_seen(&self, breach: Breach) -> bool {
         self.note(|notes| notes.warnings.iter().any(|known| known.breach == breach))
     }
 
-    /// A checker has found a violation. If the test does not fail for it, it is a warning.
-    /// Unlike [`Referee::fail`], this returns: observers must not unwind.
+    /// Handles a violation that a checker has found. If the test does not fail for it, it is a
+    /// warning. Unlike [`Referee::fail`], this returns, because observers must not unwind.
     pub(crate) fn report(&self, violation: Violation) {
         if self.note(|notes| notes.violation.is_some()) || self.ignores(violation.breach) {
             return;
@@ -231,8 +239,8 @@ impl Referee {
         }
     }
 
-    /// The scenario has found a violation. It fails the test, unless it is a cost at which this test does
-    /// not aim.
+    /// Handles a violation that the scenario has found. It fails the test, unless it is a mere cost
+    /// that this test does not target.
     pub(crate) fn charge(&self, violation: Violation) {
         if self.ignores(violation.breach) {
             return;
@@ -254,6 +262,7 @@ impl Referee {
         breach.is_cost && !(self.fails_for)(breach)
     }
 
+    /// Records the violation that ends the run, with the servers' state, and returns its text.
     fn found(&self, violation: Violation) -> String {
         let suspect =
             if violation.breach.is_safety() { self.note(|notes| notes.suspect) } else { None };
@@ -272,20 +281,21 @@ impl Referee {
         text
     }
 
-    /// The violation if messages cannot be read by the field names of Figure 2. Then a test that uses
-    /// these fields cannot judge, even if it passed.
+    /// Returns a violation if the messages lack the field names of Figure 2. A test that needs
+    /// these fields then has no valid result, even if it passed.
     pub fn unreadable(&self) -> Option<Violation> {
         self.checkers.lock().iter().find_map(|(_, checker)| {
             checker.look_up(|observations| observations.coverage.unreadable())
         })
     }
 
-    /// How late the machine was in the run with this report; `None` under the virtual clock.
+    /// How overloaded the machine was during the run with this report; `None` under the virtual
+    /// clock.
     pub fn overload(&self, report: &RunReport, own_cpu: Duration) -> Option<Overload> {
         self.overload.lock().overload(report, own_cpu)
     }
 
-    /// Notes the fault of the network that has brought a message to this stage, if any has.
+    /// Notes the network fault, if any, that this stage of a message shows: a duplicate or a loss.
     pub(crate) fn see_stage(&self, stage: Stage) {
         match stage {
             Stage::DuplicateDispatched => self.note(|notes| notes.has_duplicates = true),
@@ -307,7 +317,8 @@ impl Referee {
         change(&mut self.notes.lock())
     }
 
-    /// Changes the status of the server in this `lane`. It stays as it was when a rule was broken.
+    /// Changes the status of a server. `lane` is its index among all servers of the run. After a
+    /// violation has ended the run, the status no longer changes.
     pub(crate) fn update(&self, lane: usize, change: impl FnOnce(&mut ServerStatus)) {
         self.note(|notes| {
             if notes.violation.is_none() {
@@ -345,11 +356,11 @@ impl Referee {
         self.checkers.lock().push((members.clone(), checkers.clone()));
     }
 
-    /// The notes of a run that is over. Call it only once.
+    /// Returns the final notes of a run that is over. Call it only once.
     pub fn notes(&self) -> Notes {
         self.look_at_servers();
         let mut notes = self.notes.lock().clone();
-        // The referee lets go of the checkers, because they refer to it.
+        // Take the checkers out to break a reference cycle: they refer to the referee.
         for (_, checkers) in std::mem::take(&mut *self.checkers.lock()) {
             notes.has_lost_state |= checkers.has_lost_state();
             notes.frequent_hazards.extend(checkers.frequent_hazard());
@@ -365,7 +376,7 @@ impl Referee {
             let text = "your messages count entries from 0, and this report counts from 1";
             notes.remarks.push(Note::remark(text));
         }
-        // Saving matters only where servers restart. The tests before part 2C say nothing about it.
+        // Saving matters only if servers restart, so the tests before part 2C do not warn about it.
         if !notes.has_restarts {
             notes.warnings.retain(|warning| !warning.breach.is_missing_save);
         }

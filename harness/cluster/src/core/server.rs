@@ -1,4 +1,4 @@
-//! One incarnation of a server.
+//! One incarnation of a server: the server from one start until its next crash.
 
 use std::sync::{Arc, Weak};
 use std::time::Duration;
@@ -18,7 +18,7 @@ pub(crate) type ServerParts<S> = (Arc<S>, Vec<Service>, Box<dyn FnOnce() + Send>
 
 pub(crate) struct Incarnation<S: ?Sized> {
     pub(crate) machine: Machine,
-    /// Weak, because the server belongs to its machine and ends with it.
+    /// A weak reference, because the server belongs to its machine and ends with it.
     pub(crate) server: Weak<S>,
     pub(crate) persister: Arc<Persister>,
     pub(crate) referee: Arc<Referee>,
@@ -34,6 +34,7 @@ pub(crate) fn keep<S: ?Sized + Send + Sync + 'static>(
     let owner = thread::Builder::new().name("service".to_owned()).spawn(move || {
         let _kept = server;
         work();
+        // Block forever, so that the server lives until its machine crashes.
         let (_open, never) = bounded::<()>(0);
         let _ = never.recv();
     });
@@ -63,7 +64,8 @@ impl<S: ?Sized + Send + Sync + 'static> Incarnation<S> {
         let answered = self.machine.call(what, ask);
         self.unanswered.lock().retain(|question| *question != (what, called));
         let (answer, began, ended) = answered?;
-        // The server is responsible for the time of the call, but not for the time until it begins.
+        // Waiting for a core before and after the call counts as overload. The server is
+        // responsible only for the time of the call itself.
         let mut overload = self.referee.overload.lock();
         overload.waited(called, began);
         overload.waited(ended, now());

@@ -1,5 +1,6 @@
-//! Notes the owners of the shards, and the groups that answered each operation. A failure tells the
-//! path of its shard from these notes. They decide no verdict.
+//! Records the owners of the shards, and the group that answered each operation. A failure report
+//! uses these notes to show the *path* of its shard: the moves and operations in order. The notes
+//! decide no verdict.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -12,7 +13,7 @@ use labapi::{Config, GroupId, NO_GROUP, shard_of};
 use labrt_host::now;
 use parking_lot::Mutex;
 
-/// A longer path leaves out steps in its middle.
+/// The most steps that a path shows. A longer path loses steps in its middle.
 const STEPS_MAX: usize = 16;
 
 /// The notes of one run. Clones share them.
@@ -24,7 +25,7 @@ struct Entries {
     configs: Vec<Owners>,
     remarks: Vec<PathStep>,
     operations: Vec<Operation>,
-    /// The place of each client's operation, while it has not returned.
+    /// The index in `operations` of each client's operation that has not returned yet.
     open: BTreeMap<usize, usize>,
     last_crossing: Duration,
 }
@@ -41,7 +42,7 @@ struct Operation {
 }
 
 impl ShardNotes {
-    /// A request of `client` has reached `group`.
+    /// Records that a request of `client` has reached `group`.
     pub(crate) fn add_request(&self, client: usize, group: GroupId) {
         if let Some(operation) = self.0.lock().open_operation(client)
             && !operation.asked.contains(&group)
@@ -50,7 +51,7 @@ impl ShardNotes {
         }
     }
 
-    /// A reply of `group` has reached `client`.
+    /// Records that a reply of `group` has reached `client`.
     pub(crate) fn add_reply(&self, client: usize, group: GroupId) {
         if let Some(operation) = self.0.lock().open_operation(client) {
             operation.answered_by = Some(group);
@@ -115,7 +116,8 @@ impl Entries {
         self.operations.get_mut(*self.open.get(&client)?)
     }
 
-    /// The read that no order explains, or else the operation that has waited longest.
+    /// The operation that the failure is about: the read that is not linearizable, or else the
+    /// operation that has waited longest.
     fn failed_operation(
         &self,
         violation: Option<&Violation>,
@@ -131,7 +133,7 @@ impl Entries {
         of_key.min_by_key(|it| it.called.abs_diff(blocked.from))
     }
 
-    /// The moments at which another group than before answered for a shard.
+    /// The moments at which a new group began to answer for a shard.
     fn arrivals(&self) -> Vec<Arrival> {
         let answer = |it: &Operation| {
             Some(Arrival {
@@ -147,7 +149,7 @@ impl Entries {
         answers
     }
 
-    /// Everything that happened to the key of `failed` until it returned. The write of `value` has a
+    /// The path of the key of `failed`, until that operation returned. The write of `value` gets a
     /// step of its own.
     fn path(&self, failed: &Operation, value: Option<&str>) -> ShardPath {
         let key = failed.input.key.clone();
@@ -159,14 +161,15 @@ impl Entries {
             |it: &&Operation| it.input.key == key && it.returned.is_some_and(|at| at < until);
         let mut earlier: Vec<&Operation> = self.operations.iter().filter(is_earlier).collect();
         earlier.sort_by_key(|it| it.returned);
-        // If clients write equal values, the value names no write.
+        // If clients have written `value` more than once, it identifies no single write.
         let is_named = |it: &&Operation| value.is_some() && it.written() == value;
         let is_unique = earlier.iter().filter(|it| is_named(it)).count() == 1;
         let named = earlier.iter().position(|it| is_unique && is_named(it));
         let named = named.map(|place| earlier.remove(place).step());
         steps.extend(named.clone());
 
-        // Other operations in a row are one step, unless a write has reached several groups.
+        // Merge the other operations in a row into one step, except for a write that has reached
+        // several groups.
         let steps_before =
             |it: &Operation| steps.iter().filter(|step| Some(step.at) < it.returned).count();
         let is_same_run = |one: &&Operation, other: &&Operation| {
@@ -247,7 +250,8 @@ fn step_of_run(run: &[&Operation]) -> PathStep {
     }
 }
 
-/// The steps from just before `first` on. Without it, or if they are few, the last steps.
+/// Shortens a path so that it begins just before step `first`. If there is no such step, or few
+/// steps follow it, keeps the last `STEPS_MAX` steps.
 fn shortened(mut steps: Vec<PathStep>, first: Option<usize>) -> Vec<PathStep> {
     let last_ones = steps.len().saturating_sub(STEPS_MAX);
     steps.drain(..first.map_or(last_ones, |first| first.saturating_sub(2).min(last_ones)));

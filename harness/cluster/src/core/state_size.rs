@@ -6,7 +6,7 @@ use labapi::Persister;
 
 use super::group::{Group, GroupKind};
 
-/// One way to count: [`StateSize::whole`] or [`StateSize::without_snapshot`].
+/// A way to measure the state: [`StateSize::whole`] or [`StateSize::without_snapshot`].
 pub type Measure = fn(&Persister) -> StateSize;
 
 /// The size of a saved Raft state. Its text mentions the bytes that did not count.
@@ -23,8 +23,9 @@ impl StateSize {
         StateSize { bytes: persister.raft_state_bytes(), snapshot_copy_bytes: 0 }
     }
 
-    /// A Raft may keep a copy of the snapshot in its state. The test chooses the snapshot's size, and MIT's of
-    /// 2021 was a single number, so one copy does not count.
+    /// Counts every byte except one copy of the snapshot, which a Raft may keep in its state. The
+    /// test chooses the snapshot's size, and the snapshot in MIT's tests of 2021 was a single
+    /// number.
     pub fn without_snapshot(persister: &Persister) -> Self {
         let state = persister.raft_state();
         let snapshot = persister.snapshot();
@@ -34,7 +35,7 @@ impl StateSize {
         StateSize { bytes: state.len() - snapshot_copy_bytes, snapshot_copy_bytes }
     }
 
-    /// The size is 0 if `server` is down.
+    /// Measures the saved state of `server`. The size is 0 if the server is down.
     pub fn of<K: GroupKind>(group: &Group<K>, server: usize, measure: Measure) -> Self {
         group.incarnation(server).map(|it| measure(&it.persister)).unwrap_or_default()
     }
@@ -51,8 +52,8 @@ impl fmt::Display for StateSize {
 }
 
 impl<K: GroupKind> Group<K> {
-    /// The largest size of the saved data, in bytes, and its server. Includes servers that are
-    /// down.
+    /// The largest size in bytes that `of` returns for any server, and that server. Includes
+    /// servers that are down.
     pub fn saved_bytes_max(&self, of: impl Fn(&Persister) -> usize) -> (usize, usize) {
         self.largest_saved(of)
     }

@@ -3,12 +3,12 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-/// How much of a step is left out.
+/// The part of a step that a trial leaves out.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Omission {
     /// The whole step.
     Whole,
-    /// Its fault. The scenario still waits for its moment.
+    /// Only the step's fault. The scenario still waits for the moment at which it would inject it.
     Fault,
 }
 

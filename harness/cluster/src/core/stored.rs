@@ -1,4 +1,4 @@
-//! Checks of what clients of a key/value service were told, and of the size of a server's saved state.
+//! Checks that the clients' history is linearizable, and that the servers' saved state stays small.
 
 use std::time::Duration;
 
@@ -14,7 +14,8 @@ use super::world::World;
 const LOG_FACTOR_MAX: usize = 8;
 
 impl World {
-    /// The answers must be possible for a single map that does one operation at a time.
+    /// Fails the test unless the clients' history is linearizable: a single map that does one
+    /// operation at a time must be able to give all the answers.
     ///
     /// If the search runs out of its budget, the test is inconclusive. The classic battery counts
     /// that as a pass.
@@ -32,8 +33,9 @@ impl World {
         self.referee.fail(violation);
     }
 
-    /// Ends the run because a client still waits. If the test holds that client's message, the test is
-    /// in its own way, and blames nobody.
+    /// Ends the run because a client still waits. If the test itself holds back a message of that
+    /// client, the submission is not to blame, and the run counts as having missed its
+    /// precondition.
     pub(crate) fn fail_for_wait(&self, hangs: Violation) -> ! {
         let held = self.network().held();
         let mut callers = held.iter().filter_map(|it| self.directory.party(it.caller()).client());
@@ -45,8 +47,8 @@ impl World {
 }
 
 impl<K: GroupKind> Group<K> {
-    /// No server may have saved more than `most` bytes of Raft state. The servers get some time,
-    /// because they can only remove entries that they have applied.
+    /// Checks that no server has saved more than `most` bytes of Raft state. The servers get some
+    /// time to shrink it, because they can only remove entries that they have applied.
     pub fn check_raft_state_bytes(&self, most: usize, breach: Breach, expected: &str) {
         self.check_size(StateSize::whole, most, breach, expected);
     }
@@ -63,9 +65,11 @@ impl<K: GroupKind> Group<K> {
         }
     }
 
-    /// The saved logs must be small, since the servers make snapshots above this size.
+    /// Checks that the saved logs are small, given that servers make snapshots above
+    /// `snapshot_above` bytes.
     pub fn check_log_bytes(&self, snapshot_above: usize) {
-        // A missing snapshot is a matter of the rules about snapshots, too.
+        // Count the run as one with snapshots even if none was made, because a missing snapshot
+        // also falls under the snapshot rules.
         self.referee.note(|notes| notes.has_snapshots = true);
         let most = LOG_FACTOR_MAX * snapshot_above;
         let expected = format!(
@@ -75,13 +79,13 @@ impl<K: GroupKind> Group<K> {
         self.check_raft_state_bytes(most, Breach::LOG_NOT_TRIMMED, &expected);
     }
 
-    /// No server may have saved a snapshot.
+    /// Checks that no server has saved a snapshot.
     pub fn check_no_snapshot(&self) {
         let expected = "no snapshot, since the servers were told to make none";
         self.check_snapshots(0, Breach::UNWANTED_SNAPSHOT, expected);
     }
 
-    /// No saved snapshot may have more than `most` bytes. `holding` names its contents.
+    /// Checks that no saved snapshot has more than `most` bytes. `holding` describes its contents.
     pub fn check_snapshot_bytes(&self, most: usize, holding: &str) {
         let expected = format!("a snapshot of at most {most} bytes, which holds {holding}");
         self.check_snapshots(most, Breach::SNAPSHOT_TOO_LARGE, &expected);

@@ -23,8 +23,8 @@ use super::steps::{Omission, Steps, TakenStep};
 use crate::capability::Capability;
 use crate::submission::Submission;
 
-/// The shared part of a run. A [`Lab`](crate::Lab) and each [`Group`](crate::Group) have its
-/// methods.
+/// The shared part of a run. A [`Lab`](crate::Lab) and each [`Group`](crate::Group) dereference to
+/// it.
 pub struct World {
     pub(crate) referee: Arc<Referee>,
     pub(crate) directory: Arc<Parties>,
@@ -59,7 +59,7 @@ impl World {
         network.tap(move |event| {
             of_faults.see_stage(event.stage);
             let transit = Transit::new(event, &parties);
-            // The observer comes first, so that it has the message that breaks a rule.
+            // The observer comes first, so that it also sees the message that breaks a rule.
             if let Some(observer) = &observer {
                 observer.see_message(&transit);
             }
@@ -104,7 +104,8 @@ impl World {
         !self.lacks.contains(&capability)
     }
 
-    /// Whether servers may restart. A scenario asks this unless its test needs persistence.
+    /// Whether the test may restart servers. A scenario must check this unless its test requires
+    /// persistence.
     #[doc(hidden)]
     pub fn allows_restarts(&self) -> bool {
         self.supports(Capability::Persistence)
@@ -136,9 +137,8 @@ impl World {
         self.referee.note(|notes| notes.suspect = Some(rule));
     }
 
-    /// Ends a run that did not reach its test's precondition. `awaited` continues
-    /// the words "it waited for". The runner tries other seeds, and the test fails if none gets
-    /// there.
+    /// Ends a run that did not reach its test's precondition. `awaited` completes the sentence "it
+    /// timed out waiting for". The runner tries other seeds, and the test fails if none gets there.
     pub fn not_reached(&self, awaited: impl Into<String>) -> ! {
         self.referee.fail(Violation::new(
             Breach::NOT_REACHED,
@@ -152,14 +152,15 @@ impl World {
         value.unwrap_or_else(|| self.not_reached(awaited))
     }
 
-    /// Says what the seed has drawn for the whole run. A failure shows these words.
+    /// Describes what the seed has drawn for the whole run. A failure report shows this text.
     pub fn describe_setup(&self, text: String) {
         self.referee.note(|notes| notes.stage = Some(text));
     }
 
     /// Begins the next drawn step, and returns how much of it the scenario must leave out.
     ///
-    /// Draw all steps before the first one, so that each is the same without the others.
+    /// Draw all steps before the first one begins, so that leaving out a step does not change the
+    /// others.
     pub fn begin_step(&self) -> Option<Omission> {
         self.referee.note(|notes| {
             let steps = &mut notes.steps;
@@ -173,7 +174,8 @@ impl World {
         self.referee.note(|notes| notes.steps.taken.len())
     }
 
-    /// Says what the current step does, before it does it. Further words are added to the first.
+    /// Describes the current step. Call it before the step acts. A later call in the same step
+    /// appends its text.
     pub fn describe_step(&self, text: &str) {
         self.referee.emit(|| Event::Step(text.to_owned()));
         self.referee.note(|notes| {
@@ -185,7 +187,8 @@ impl World {
         });
     }
 
-    /// Says what the current step does next. A failure shows these words with their own time.
+    /// Describes the next phase of the current step. A failure report shows the text with its own
+    /// time.
     pub fn describe_phase(&self, text: &str) {
         self.referee.emit(|| Event::Step(text.to_owned()));
         self.referee.note(|notes| {
@@ -194,8 +197,8 @@ impl World {
         });
     }
 
-    /// Fails the test if the check has found a violation. After a minor one, the scenario goes on. A cost at
-    /// which the test does not aim is only a warning.
+    /// Fails the test if the check has found a violation. After a minor violation, the scenario
+    /// goes on. A mere cost that the test does not target is only a warning.
     pub fn check(&self, check: Check) {
         check.unwrap_or_else(|violation| self.referee.charge(violation));
     }
@@ -227,7 +230,7 @@ impl World {
         self.referee.fail(Violation::new(breach, expected, seen).within(limit))
     }
 
-    /// Calls the function again and again until it returns a value, or until `limit` is over.
+    /// Calls `look` every `pause_ms` until it returns a value, or until `limit` is over.
     pub fn wait_for<T>(
         &self,
         limit: Duration,

@@ -13,13 +13,13 @@ use rand::seq::SliceRandom;
 use super::cluster::CtrlerCluster;
 use crate::core::events::{ClientRequest, Event};
 
-/// The limit for one request. A test that keeps the controller from its majority for half as long
-/// sets another one.
+/// The default time limit for one request. A test that denies the controller a majority for half
+/// this time sets another limit.
 const REQUEST_LIMIT: Duration = Duration::from_secs(30);
 
 /// A client of the controller. It records each request, and checks each answer.
 pub struct Admin {
-    /// Messages name the client by this number.
+    /// The number by which failure messages name the client.
     pub number: usize,
     /// The limit for each request.
     #[doc(hidden)]
@@ -58,8 +58,8 @@ impl CtrlerCluster {
         }
     }
 
-    /// Reads all configurations again. The changes so far must explain them, and each join and
-    /// leave must have balanced the shards with the fewest moves.
+    /// Reads all configurations again, and checks them. The changes so far must explain them, and
+    /// each join and leave must have balanced the shards with the fewest moves.
     pub fn check_configs(&self) {
         let mut admin = self.admin();
         let latest = admin.query(None).number;
@@ -84,7 +84,7 @@ impl Admin {
         config
     }
 
-    /// Adds groups whose servers do not exist. A group that joins again has other names.
+    /// Adds groups with made-up server names. A group that joins again gets different names.
     pub fn join(&mut self, groups: &[GroupId]) {
         self.join_count += 1;
         let names = |group| ["z", "a", "m"].map(|it| format!("{it}{group}.{}", self.join_count));
@@ -126,7 +126,8 @@ impl Admin {
     ) -> T {
         let mut clerk = self.clerk.take().expect("a client makes one request at a time");
         self.cluster.referee().emit(|| Event::Calls(self.number, request.clone()));
-        // One sender stays here. So if the clerk panics, this thread waits until the run ends.
+        // Keep one sender here, so that the channel stays open. If the clerk panics, this thread
+        // then waits until the run ends.
         let (sender, done) = bounded(1);
         let of_clerk = sender.clone();
         let called = now();

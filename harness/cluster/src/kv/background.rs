@@ -1,4 +1,4 @@
-//! An operation in the background of the scenario.
+//! Runs an operation of a client in the background, and checks whether it waits or ends in time.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -23,7 +23,7 @@ pub struct Background {
 }
 
 impl Background {
-    /// Starts `operation`. Messages call it `what`.
+    /// Starts `operation`. `what` names it in failure messages.
     pub fn start(
         mut client: Client,
         what: &'static str,
@@ -53,7 +53,8 @@ impl Background {
         !self.done.is_empty()
     }
 
-    /// The operation must still wait after `patience`; `why` gives the reason.
+    /// Fails the test if the operation ends within the timeout `patience`. `why` explains why it
+    /// must wait.
     pub fn check_waits(&self, patience: Duration, why: &str) {
         if let Ok(at) = self.done.recv_timeout(patience) {
             self.world.fail_by(
@@ -65,14 +66,14 @@ impl Background {
         }
     }
 
-    /// The operation must end within `limit`.
+    /// Fails the test unless the operation ends within `limit`.
     pub fn check_ends(&self, limit: Duration) {
         let why = "it still waits, although it reaches a majority";
         self.check_ends_or(limit, Breach::OPERATION_HANGS, why);
     }
 
-    /// Waits until all its operations have ended, and returns the client. Each operation has `limit`,
-    /// from now on.
+    /// Waits until the client has finished all its operations, and returns it. Each operation may
+    /// take `limit`, counted from now at the earliest.
     pub fn finish(self, limit: Duration) -> Client {
         let began = now();
         loop {
@@ -89,15 +90,15 @@ impl Background {
         }
     }
 
-    /// The beginning of the client's operation, if one is under way.
+    /// The start time of the client's current operation, if one is under way.
     fn waits_since(&self) -> Option<Duration> {
         let history = self.world.history.lock();
         let last = history.operations().iter().rev().find(|it| it.client == self.client)?;
         last.returned.is_none().then_some(last.call)
     }
 
-    /// Like [`check_ends`](Self::check_ends), for an operation whose wait shows another violation;
-    /// `why` gives the reason.
+    /// Like [`check_ends`](Self::check_ends), but reports a hang as `breach`, with `why` as the
+    /// reason.
     pub fn check_ends_or(&self, limit: Duration, breach: Breach, why: &str) {
         if self.done.recv_timeout(limit).is_err() {
             let expected = format!("{} to end in under {}", self.what, seconds(limit));

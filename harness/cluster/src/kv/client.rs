@@ -18,7 +18,7 @@ use crate::core::world::World;
 
 /// A client of the service. It records each operation, and waits until it has finished.
 pub struct Client {
-    /// Messages and the recorded history name the client by this number.
+    /// The number by which failure messages and the recorded history name the client.
     pub number: usize,
     machine: Machine,
     /// `None` only during an operation.
@@ -58,7 +58,7 @@ impl Clerk {
 }
 
 impl World {
-    /// The number and the machine of a new client.
+    /// Registers a new client, and returns its number and its machine.
     pub(crate) fn add_client(&self) -> (usize, Machine) {
         let number = self.client_count.fetch_add(1, Ordering::Relaxed);
         self.referee.note(|notes| notes.has_clients = true);
@@ -125,8 +125,8 @@ impl Client {
         self.operate(KvInput::get(key)).unwrap_or_default()
     }
 
-    /// Reads a value that the service may have lost. `None` if it is empty; the history then accepts
-    /// the read whatever was written.
+    /// Reads a value that the service is allowed to have lost. Returns `None` if the value is
+    /// empty. The history then accepts the read, whatever was written.
     pub fn get_unless_lost(&mut self, key: &str) -> Option<String> {
         self.operate_and_record(KvInput::get(key), |read| !read.is_empty())
     }
@@ -145,7 +145,8 @@ impl Client {
         self.operate_and_record(asked, |_| true)
     }
 
-    /// Records and returns a value that was read only if it `is_judged`.
+    /// Runs an operation, and adds it to the history. A value that it reads is recorded and
+    /// returned only if `is_judged` accepts it.
     fn operate_and_record(
         &mut self,
         asked: KvInput,

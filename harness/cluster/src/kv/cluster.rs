@@ -15,16 +15,16 @@ use crate::submission::KvSubmission;
 const LATENCY_MIN: Duration = Duration::from_micros(500);
 const LATENCY_MAX: Duration = Duration::from_millis(2);
 
-/// In a reliable network, messages of clients take longer the more clients there are. If the servers
-/// make no snapshots, they take this many times as long. So the number of operations is similar to
-/// that of the classic battery, where clients share one machine, and where such a server saves a
-/// growing log.
+/// How many times slower the messages of clients are if the servers make no snapshots. In a
+/// reliable network, these messages also take longer the more clients there are. Both keep the
+/// number of operations close to that of the classic battery, where clients share one machine, and
+/// where a server without snapshots saves a growing log.
 const SLOWER_WITHOUT_SNAPSHOTS: u32 = 4;
 
 /// The key that a client of [`KvSetup::run`] works on.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Keys {
-    /// Its own key, so the client knows the expected value.
+    /// The client has a key of its own, so it knows the expected value.
     Own,
     /// A random key. There are as many keys as clients.
     Random,
@@ -41,7 +41,7 @@ pub struct KvSetup {
     pub snapshot_above: Option<usize>,
     /// The number of clients that work at the same time.
     pub clients: u32,
-    /// Their keys.
+    /// The keys that the clients work on.
     pub keys: Keys,
     /// Whether all servers crash after each iteration.
     pub crashes: bool,

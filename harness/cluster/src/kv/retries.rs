@@ -1,4 +1,4 @@
-//! Checks that clients leave a server that cannot help them.
+//! Checks that clients move on from a server that cannot serve them (rule K7).
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -13,7 +13,8 @@ use super::cluster::KvCluster;
 
 /// How long the clients are watched at most.
 const WATCHED: Duration = Duration::from_secs(12);
-/// A clerk may ask one server again, but not this often in a row and for this long.
+/// A clerk may retry one server. It breaks K7 if it gets this many replies in a row from that
+/// server, over at least `STAY_MAX`.
 const REPLIES_MAX: u32 = 3;
 const STAY_MAX: Duration = Duration::from_secs(5);
 
@@ -26,8 +27,9 @@ struct Stay {
 }
 
 impl KvCluster {
-    /// Checks K7 until `is_over`: `cut_off` reaches no majority, and all clients reach all servers.
-    /// A client that it answers must try another server. A handler may wait without end instead.
+    /// Checks K7 until `is_over` returns true. Server `cut_off` must reach no majority, and all
+    /// clients must reach all servers. A client that gets replies from `cut_off` must try another
+    /// server. The server's handler may instead wait forever.
     pub fn check_clients_move_on(&self, cut_off: usize, is_over: impl Fn() -> bool) {
         let stays: Arc<Mutex<BTreeMap<usize, Stay>>> = Arc::default();
         let seen = stays.clone();

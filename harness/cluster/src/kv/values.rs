@@ -8,7 +8,8 @@ use labrt_host::now;
 
 use super::client::Client;
 
-/// If a value is missing, it is read again after this time.
+/// After a wrong read, the client waits this long and reads again, to tell a stale read from a lost
+/// write.
 const LATER: Duration = Duration::from_secs(1);
 
 impl Client {
@@ -45,7 +46,8 @@ impl Client {
         self.world.referee.fail(violation.about_write(write).by(read).recalling([answered]));
     }
 
-    /// The violation if the client missed this when it read `key`, to which it was appended.
+    /// Chooses the violation after a read of `key` has lacked the text `appended`. Reads the key
+    /// again to find out whether the append is only late.
     fn why_missing(&mut self, key: &str, appended: &str) -> Breach {
         thread::sleep(LATER);
         if self.get(key).contains(appended) {
@@ -62,15 +64,15 @@ impl Client {
         }
     }
 
-    /// The `count` values that client `me` appended to `key` are in the `value` that this client has
-    /// read there, each once, and in their order.
+    /// Checks that `value`, which this client has read from `key`, has the `count` appends of
+    /// client `me`, each once and in order.
     pub fn check_appends(&mut self, key: &str, value: &str, me: u32, count: u32) {
         let read = Act::Answer { client: self.number, until: now() };
         let check = k_service::check_appends(value, me, count, &mut |it| self.why_missing(key, it));
         self.world.check(check.map_err(|violation| violation.by(read)));
     }
 
-    /// The value that the client has just read has nothing twice.
+    /// Checks that `value`, which the client has just read, contains no write twice.
     pub fn check_applied_once(&self, value: &str) {
         let read = Act::Answer { client: self.number, until: now() };
         self.world.check(k_service::check_applied_once(value).map_err(|it| it.by(read)));

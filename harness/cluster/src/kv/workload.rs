@@ -12,7 +12,7 @@ use crate::core::flag::Flag;
 use crate::core::lab::Lab;
 
 impl KvSetup {
-    /// Five seconds of operations with the faults of this setup, and the checks after them.
+    /// Runs five seconds of operations with the faults of this setup, and then checks the results.
     pub fn iterate(&self, cluster: &KvCluster, main: &mut Client) {
         let stop = Flag::default();
         let clients = (0..self.clients).map(|me| {
@@ -115,7 +115,7 @@ impl KvCluster {
 }
 
 impl Client {
-    /// Reads the key `k`, and must find the `count` values of each of these clients.
+    /// Reads the key `k`, and checks that it has the `count` appends of each of these clients.
     pub fn check_all_appends(&mut self, clients: Range<u32>, count: u32) {
         let value = self.get("k");
         clients.for_each(|me| self.check_appends("k", &value, me, count));
@@ -142,8 +142,7 @@ fn work_on_own_key(cluster: &KvCluster, client: &mut Client, me: u32, stop: &Fla
     writes
 }
 
-/// Appends to a random key in half of the cases. Otherwise it replaces the value in a tenth of the
-/// cases, and reads it in the others.
+/// Works on random keys: 50 % appends, 5 % puts and 45 % gets. Returns the number of writes.
 fn work_on_random_keys(
     cluster: &KvCluster,
     client: &mut Client,

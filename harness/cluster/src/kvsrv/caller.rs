@@ -9,9 +9,9 @@ use labrt_host::{Machine, now};
 use super::cluster::{SingleServer, Wait};
 use super::recorded_clerk::RecordedClerk;
 
-/// The limit of every operation.
+/// The time limit of every operation.
 const LIMIT: Duration = Duration::from_secs(30);
-/// The limit of an operation that nothing hinders.
+/// The time limit of an operation that no fault delays.
 const UNHINDERED_LIMIT: Duration = Duration::from_secs(5);
 
 /// A client's machine, with its clerk or its lock.
@@ -24,7 +24,8 @@ pub(super) struct Caller<T> {
 }
 
 impl SingleServer {
-    /// Adds a client. `make` turns its clerk into its handle; `breach` is for a `make` that hangs.
+    /// Adds a client. `make` turns the client's clerk into its handle. If `make` hangs, the test
+    /// fails with `breach`.
     pub(super) fn add_caller<T: Send + 'static>(
         &self,
         breach: Breach,
@@ -63,7 +64,8 @@ impl SingleServer {
 }
 
 impl<T: Send + 'static> Caller<T> {
-    /// Runs `operation` with the handle, and waits for it. `breach` is for one that hangs.
+    /// Runs `operation` with the handle, and waits for it. If it hangs, the test fails with
+    /// `breach`.
     pub(super) fn call<R: Send + 'static>(
         &mut self,
         what: String,
@@ -99,7 +101,8 @@ pub struct Pending<T> {
 }
 
 impl<T: Send + 'static> Pending<T> {
-    /// Starts `operation`. Messages call it `what`, and `breach` is for one that hangs.
+    /// Starts `operation`. `what` names it in failure messages. If it hangs, the test fails with
+    /// `breach`.
     pub(super) fn start(
         server: SingleServer,
         what: String,
@@ -116,13 +119,14 @@ impl<T: Send + 'static> Pending<T> {
         !self.done.is_empty()
     }
 
-    /// Waits for the result. Nothing hinders the operation from now on; `why` says so in words.
+    /// Waits for the result. Call it when nothing hinders the operation any more. `why` explains
+    /// that in the failure message.
     pub fn end(self, why: &str) -> T {
         let breach = self.breach;
         self.end_or(breach, why)
     }
 
-    /// The same for an operation whose wait shows another violation.
+    /// Like `end`, but reports a hang as `breach`.
     pub fn end_or(self, breach: Breach, why: &str) -> T {
         self.done.recv_timeout(UNHINDERED_LIMIT).unwrap_or_else(|_| {
             let limit = seconds(UNHINDERED_LIMIT);

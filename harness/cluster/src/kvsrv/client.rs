@@ -25,7 +25,7 @@ fn describe_put(key: &str, value: &str, version: u64) -> String {
 }
 
 impl VersionedClient {
-    /// Messages and the history name the client by this number.
+    /// The number by which failure messages and the history name the client.
     pub fn number(&self) -> usize {
         self.0.number
     }
@@ -50,7 +50,7 @@ impl VersionedClient {
         self.0.call(what, Breach::CLERK_HANGS, move |clerk| clerk.put(&key, &value, version))
     }
 
-    /// Runs `work` while the scenario goes on. Messages call it `what`.
+    /// Runs `work` while the scenario goes on. `what` names it in failure messages.
     pub fn begin(
         mut self,
         what: &str,
@@ -63,7 +63,7 @@ impl VersionedClient {
         })
     }
 
-    /// Reads `key`, and must find this value and version. `None` means no such key.
+    /// Reads `key`, and checks that it has this value and version. `None` means no such key.
     pub fn check_get(&mut self, key: &str, expected: Option<(&str, u64)>) {
         let found = self.get(key);
         self.check_found(key, found, expected);
@@ -133,7 +133,7 @@ impl VersionedClient {
     fn report_outcome(&self, put: &str, outcome: PutOutcome, expected: &[PutOutcome], why: &str) {
         let may_be_maybe = expected.contains(&PutOutcome::Maybe);
         let expected: Vec<_> = expected.iter().map(|outcome| format!("`{outcome:?}`")).collect();
-        // The record of the clerk has already failed a `Maybe` that follows no retry.
+        // `RecordedClerk` has already failed the test for a `Maybe` that follows no retry.
         let is_cautious = outcome == PutOutcome::Maybe;
         let violation = Violation::new(
             if is_cautious { Breach::CAUTIOUS_MAYBE } else { Breach::WRONG_OUTCOME },

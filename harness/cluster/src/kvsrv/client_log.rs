@@ -1,4 +1,4 @@
-//! Each get and put, and what the network did with its messages.
+//! Records each get and put, and what the network did with its messages.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -12,7 +12,7 @@ use labrt_host::now;
 /// A request as the network carried it.
 pub(super) type SentRequest = (MethodName, Vec<u8>);
 
-/// All that the clients of a server have done.
+/// The record of everything that the clients of a server have done.
 #[derive(Default)]
 pub(super) struct ClientLog {
     pub(super) history: History,
@@ -30,11 +30,11 @@ pub(super) struct ClientLog {
 #[derive(Default)]
 struct Calls {
     requests: Vec<SentRequest>,
-    /// Those of them whose reply has arrived.
+    /// The requests whose reply has arrived.
     answered: Vec<SentRequest>,
     /// The calls whose reply has not arrived.
     unanswered: BTreeSet<CallId>,
-    /// Those of them that the network has not lost yet.
+    /// The unanswered calls that the network has not lost yet.
     travelling: BTreeSet<CallId>,
     delivery: Delivery,
 }
@@ -45,8 +45,9 @@ impl Calls {
         let delivery = &mut self.delivery;
         match stage {
             Stage::RequestSent => {
-                // A clerk with a timeout of its own no longer listens to an earlier call. Its reply
-                // may still travel, or it may have arrived during the clerk's pause.
+                // A clerk with a timeout of its own no longer waits for an earlier call. That
+                // call's reply may still be in flight, or may have arrived during the clerk's
+                // pause.
                 let request = (message.method(), message.bytes().to_vec());
                 let has_timed_out = !self.travelling.is_empty() || self.answered.contains(&request);
                 delivery.is_repeated |= has_timed_out || !self.unanswered.is_empty();
@@ -71,21 +72,23 @@ impl Calls {
 }
 
 impl ClientLog {
-    /// A client calls an operation. Returns its number, and a version that its key has reached.
+    /// Records that a client calls an operation. Returns the operation's number, and a version that
+    /// its key is known to have reached.
     pub(super) fn begin(&mut self, client: usize, key: &str, request: Request) -> (usize, u64) {
         self.calls.insert(client, Calls::default());
         let known = self.versions.get(key).copied().unwrap_or_default();
         (self.history.call(client, key, request, now()), known)
     }
 
-    /// A message of `client` has reached this stage.
+    /// Records that a message of `client` has reached this stage.
     pub(super) fn see(&mut self, client: usize, stage: Stage, message: &Message<'_>) {
         if let Some(calls) = self.calls.get_mut(&client) {
             calls.see(stage, message);
         }
     }
 
-    /// Operation `number` has returned. Its key had at least the version `known` when it was called.
+    /// Records that operation `number` has returned. Its key had at least version `known` at the
+    /// call.
     pub(super) fn end(
         &mut self,
         number: usize,
@@ -102,7 +105,8 @@ impl ClientLog {
             (_, Some(Answer::Found(Some(found)))) => found.version,
             _ => 0,
         };
-        // A late copy of a put with a version of the future could still take effect.
+        // Leave out a put whose version the key has not reached yet: a late copy could still take
+        // effect.
         if matches!(operation.request, Request::Put { version, .. } if version <= known.max(shown))
         {
             self.old_requests.extend(calls.requests);

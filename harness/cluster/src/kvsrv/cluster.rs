@@ -1,4 +1,4 @@
-//! Makes the server, and checks its history at the end.
+//! Starts the single server of lab 1, and checks the history of its clients at the end.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -30,7 +30,7 @@ pub type SingleServer = Group<KvSrv>;
 /// The kind of a [`SingleServer`].
 pub struct KvSrv {
     pub(super) code: KvSrvSubmission,
-    /// If there is one, it takes the place of the submission's server and clerk.
+    /// The fake store that replaces the submission's server and clerk in the tests of a lock.
     fake: Option<FakeStore>,
     pub(super) log: Mutex<ClientLog>,
     /// The current call of each client.

@@ -1,7 +1,8 @@
-//! The store in the tests of a lock. Students get this file, so it must not solve part 1A.
+//! A fake store for the tests of a lock. Students get this file, so it must not solve part 1A.
 //!
-//! All clients share its memory, and no answer crosses the network. An operation only sends its number
-//! there and back. So the faults of a test decide when it takes effect, and when to inject `Maybe`.
+//! All clients share the store's memory, and no answer crosses the network. An operation only sends
+//! a *ticket* with its number there and back. So a test's network faults decide when the operation
+//! takes effect, and when the store injects `Maybe`.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -33,7 +34,7 @@ pub(super) const PUT: &str = "put";
 /// The time after which a lost ticket is sent again.
 const PAUSE: Duration = Duration::from_millis(50);
 
-/// Clones are the same store.
+/// The fake store. Clones are the same store.
 #[derive(Clone, Default)]
 pub(super) struct FakeStore(Arc<Mutex<Model>>);
 

@@ -37,8 +37,8 @@ impl HeldMessage {
 }
 
 impl SingleServer {
-    /// Holds back the next request of `client` that contains `text`, or the reply to it. So the test
-    /// finds a put by its value, and a get by its key, whatever the submission calls them.
+    /// Holds back the next request of `client` that contains `text`, or the reply to it. This lets
+    /// a test find a put by its value and a get by its key, whatever the submission names its RPCs.
     pub fn hold_next_with(
         &self,
         client: &VersionedClient,
@@ -83,8 +83,8 @@ impl SingleServer {
     /// Delivers the last `count` requests of finished puts again, including those that were lost. A
     /// correct server refuses all of them.
     ///
-    /// The network's own duplicates would not do: one could overtake its original, and then no
-    /// clerk could report the put correctly.
+    /// The network's own duplicates are unsuitable here: a duplicate could overtake its original,
+    /// and then no clerk could report the put correctly.
     pub fn repeat_old_requests(&self, count: usize) {
         let requests = {
             let old = &self.shared.kind.log.lock().old_requests;

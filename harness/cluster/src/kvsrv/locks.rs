@@ -68,12 +68,12 @@ pub struct LockClient {
 }
 
 impl LockClient {
-    /// Messages and the history name the client by this number.
+    /// The number by which failure messages and the history name the client.
     pub fn number(&self) -> usize {
         self.caller.number
     }
 
-    /// Waits for the lock. No other client may hold it then.
+    /// Waits for the lock, and checks that no other client holds it then.
     pub fn acquire(&mut self) {
         self.call("acquire", Breach::ACQUIRE_HANGS, "holds", |lock| lock.acquire());
         let check = self.holders.lock().acquired(&self.name, self.number(), now());

@@ -16,13 +16,14 @@ use super::cluster::SingleServer;
 use crate::core::events::{ClientRequest, Event};
 
 const KEY: &str = "many";
-/// The pause after a round of clerks. Their threads end, and the runtime drops their timers.
+/// The pause after a round of clerks, in which their threads end and the runtime drops their
+/// timers.
 const PAUSE: Duration = Duration::from_secs(10);
 
 impl SingleServer {
-    /// Lets `count` clerks read and write one key, one after another. Afterwards the heap must be
-    /// about as large as before. As many clerks come before the measurement, so that the queues and
-    /// pools of the runtime have their sizes.
+    /// Lets `count` clerks read and write one key, one after another, and checks that the heap is
+    /// about as large as before. A warm-up round with as many clerks comes first, so that the
+    /// runtime's queues and pools have reached their full size.
     ///
     /// These clerks have a network of their own. No history, checker or picture records it, so the
     /// harness itself keeps nothing for them.
@@ -53,7 +54,7 @@ impl SingleServer {
         self.check(v_versions::check_memory(count, growth.expect("nobody crashes a client")));
     }
 
-    /// A new clerk reads the key, and writes it. `number` clerks came before it.
+    /// Makes a new clerk, which reads the key and writes it. `number` clerks came before it.
     fn visit(&self, end: &ClientEnd, number: usize) {
         let mut clerk = self.shared.kind.make_clerk(end.clone());
         let value_of = |version| format!("{version:06}");

@@ -1,4 +1,4 @@
-//! Puts the operations of a clerk, and their messages, into the record.
+//! Wraps a clerk, to record its operations and their messages in the `ClientLog`.
 
 use std::sync::Arc;
 
@@ -11,7 +11,8 @@ use crate::core::events::{ClientRequest, Event};
 
 impl SingleServer {
     pub(super) fn record_messages(&self) {
-        // The group owns the network, and the network owns the tap.
+        // A weak reference avoids a cycle: the group owns the network, and the network owns the
+        // tap.
         let shared = Arc::downgrade(&self.shared);
         self.tap(move |stage, envelope| {
             if let (Some(shared), Some(client)) = (shared.upgrade(), envelope.client()) {

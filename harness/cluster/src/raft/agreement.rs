@@ -1,4 +1,4 @@
-//! Agreement: gives commands to the cluster, and waits until enough servers have applied them.
+//! Submits commands to the cluster, and waits until enough servers have applied them.
 
 use lab_rules::applied::{Command, Committed};
 use lab_rules::{Act, Breach, Standstill, Violation, counted, servers, shown};
@@ -30,8 +30,8 @@ impl Cluster {
         self.applied().committed(index)
     }
 
-    /// No server may have applied a command at `index` or later; `why` gives the reason. A no-op
-    /// entry is no command.
+    /// Checks that no server has applied a command at `index` or later; `why` gives the reason.
+    /// No-op entries do not count.
     pub fn check_not_committed(&self, index: u64, why: &str) {
         for index in index..=self.applied().max_index() {
             let Committed { servers: by, command } = self.committed(index);
@@ -63,23 +63,24 @@ impl Cluster {
         self.one_with_retry(&self.random_command(), expected)
     }
 
-    /// Like [`Cluster::agree`], with another limit than ten seconds.
+    /// Like [`Cluster::agree`], but waits for `limit` instead of ten seconds.
     pub fn agree_within(&self, limit: Duration, expected: usize) -> u64 {
         self.one_within(limit, &self.random_command(), expected)
     }
 
-    /// Like [`Cluster::one_with_retry`], with another limit than ten seconds.
+    /// Like [`Cluster::one_with_retry`], but waits for `limit` instead of ten seconds.
     pub fn one_within(&self, limit: Duration, command: &Command, expected: usize) -> u64 {
         self.submit_until_applied(command, expected, Retries::Yes, limit)
     }
 
     /// Fails if a leader keeps its term for `limit`, and a server still lacks an entry that this
-    /// leader had applied before. It gives no command, because a new entry or snapshot can hide that
-    /// a follower is stuck. All servers must be up and connected.
+    /// leader had applied before. The check submits no command, because a new entry or snapshot can
+    /// hide that a follower is stuck. All servers must be up and connected.
     pub fn check_catches_up_in_silence(&self, limit: Duration) {
-        // Right after a fault, the first leader that it finds may be about to be replaced.
+        // Try several leaders: right after a fault, the first one may be about to be replaced.
         const LEADERS_MAX: usize = 3;
-        // More waits in vain could take the test beyond its time limit.
+        // Skip the check after one such wait has timed out. More could take the test beyond its
+        // time limit.
         let has_waited = |notes: &Notes| notes.warnings.iter().any(Violation::is_while_idle);
         if self.referee().note(|notes| !notes.has_own_limits && has_waited(notes)) {
             return;
@@ -91,7 +92,7 @@ impl Cluster {
         }
     }
 
-    /// Returns `false` if the leader was replaced first.
+    /// Runs the check under the current leader. Returns `false` if that leader was replaced first.
     fn catches_up_under_one_leader(&self, limit: Duration) -> bool {
         let leader = self.leader_within(limit, &self.everyone());
         let state = self.state(leader);
@@ -102,7 +103,8 @@ impl Cluster {
             return behind().is_none();
         }
         let Some(server) = behind() else { return true };
-        // A new leader may announce less than it has applied, until it commits an entry of its own.
+        // A new leader may announce a commit index below its last applied index, until it commits
+        // an entry of its own term.
         if let Some((term, announced)) =
             self.checkers().look_up(|known| known.announced_by_new_leader(leader))
             && state.is_some_and(|it| it.term == term)
@@ -139,7 +141,8 @@ impl Cluster {
         got
     }
 
-    /// A command that was submitted after `earlier` was applied must have a later index.
+    /// Checks that index `later` is above `earlier`. Its command was submitted after `earlier` was
+    /// applied.
     pub fn check_follows(&self, later: u64, earlier: u64) {
         if later <= earlier {
             self.fail(
@@ -194,8 +197,8 @@ impl Cluster {
         self.checkers().look_up(|known| judge(Standstill { known, applied, up, connected, silent }))
     }
 
-    /// Gives `command` to all connected servers, and returns those that accepted it. An old leader
-    /// may accept it too, so the order means nothing.
+    /// Gives `command` to all connected servers, and returns those that accepted it. A deposed
+    /// leader may accept it too, so the order of the result means nothing.
     fn submit(&self, command: &Command) -> Vec<(usize, Started)> {
         let mut accepted = Vec::new();
         let mut first_asked = now();
@@ -203,7 +206,7 @@ impl Cluster {
             if accepted.is_empty() {
                 first_asked = now();
             } else if first_asked + OTHERS_LIMIT < now() {
-                break; // The machine is late.
+                break; // The machine is overloaded, and an election may have happened.
             }
             if self.is_connected(server)
                 && let Some(started) = self.start(server, command)
@@ -215,7 +218,7 @@ impl Cluster {
     }
 
     /// Waits until at least `expected` servers have applied `index`, and returns the command there.
-    /// If `in_term` names a term, the wait ends with `None` when a server is in another one.
+    /// If `in_term` names a term, returns `None` as soon as a server is in another term.
     pub fn wait(&self, index: u64, expected: usize, in_term: Option<u64>) -> Option<Command> {
         let is_over = || in_term.is_some_and(|term| self.has_left_term(term));
         let is_applied = || expected <= self.committed(index).servers.len();

@@ -1,4 +1,5 @@
-//! Puts the cluster into a wanted state: who leads, and who is connected.
+//! Steers the cluster into the state that a targeted test needs: which server leads, and which
+//! servers are connected.
 
 use lab_messages::{Field, Kind, Zeros};
 use lab_rules::{Act, Breach, Occasion, Violation, seconds};
@@ -67,7 +68,8 @@ impl Cluster {
     }
 
     /// Lets the term of `server` rise while the others are down. If they were up, their terms could
-    /// rise as fast. Afterwards all connected servers are connected again.
+    /// rise as fast. Afterwards the others restart, and those that were connected are connected
+    /// again.
     pub fn get_ahead(&self, server: usize) {
         const TERMS: u64 = 3;
         if !self.allows_restarts() {
@@ -97,7 +99,8 @@ impl Cluster {
         }
     }
 
-    /// The same without a crash: `server` gets a copy of a vote request, with a much later term.
+    /// Like `get_ahead`, without a crash: sends `server` a copy of a vote request with a much later
+    /// term.
     fn get_ahead_by_request(&self, server: usize) {
         const TERMS: u64 = 100;
         let connected = self.connected();
@@ -116,7 +119,8 @@ impl Cluster {
         if !self.wait_until(ELECTION_LIMIT / 2, 10, || later < term_of(server)) {
             self.not_reached(format!("server {server} to start an election after term {later}"));
         }
-        // If a rival learned the term from a reply, its own could keep up with it.
+        // Hold the requests to `server` until it starts its next election. A rival that learned the
+        // term from a reply could keep up with it.
         let unanswered = self.hold(move |it| it.is_request() && it.called() == Some(server));
         self.connect_only(&connected);
         let cluster = self.clone();

@@ -1,4 +1,4 @@
-//! Calls single Rafts.
+//! Calls `start` and `snapshot` on a single Raft, checks its answers, and makes commands.
 
 use lab_messages::{EntryId, INDEX_LIMIT};
 use lab_rules::applied::Command;
@@ -11,7 +11,8 @@ use super::cluster::Cluster;
 use crate::core::events::ServerEvent;
 
 impl Cluster {
-    /// Gives `command` to `server`. `None` if it is down or says that it does not lead.
+    /// Gives `command` to `start` of `server`. `None` if the server is down, or answers that it
+    /// does not lead.
     pub fn start(&self, server: usize, command: &Command) -> Option<Started> {
         let bytes = command.to_vec();
         let incarnation = self.incarnation(server)?;
@@ -56,8 +57,9 @@ impl Cluster {
         self.all().filter(accepts).collect()
     }
 
-    /// Gives `command` to the leader `server`, and returns its index. It must be one of these
-    /// `numbers` among the commands of the log. Only no-op entries may move it to a later index.
+    /// Gives `command` to the leader `server`, and returns its index. The command's position among
+    /// the commands of the log must be one of `numbers`. Only no-op entries may move it to a later
+    /// index.
     pub fn start_at(&self, server: usize, command: &Command, numbers: &[u64]) -> u64 {
         let Some(Started { index, term }) = self.start(server, command) else {
             self.fail(
@@ -92,8 +94,8 @@ impl Cluster {
         }
     }
 
-    /// A command that no other is likely to be. It is short: logs are saved with every entry, so each
-    /// byte of one is compared thousands of times.
+    /// A random command that is almost certainly unique. It is short because servers save their
+    /// logs with every entry, so each of its bytes is compared thousands of times.
     pub fn random_command(&self) -> Command {
         command(format!("{:x}", self.random(0..1_u64 << 48)))
     }

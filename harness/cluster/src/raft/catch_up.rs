@@ -9,8 +9,8 @@ impl Cluster {
     /// Disconnects the follower `away` until its leader has removed the entries that it misses, and
     /// lets it catch up. Returns the last index that all servers have applied.
     ///
-    /// `lag` is the first number of missed entries that is tried. A leader may keep some entries of
-    /// its snapshot, and then the follower must miss more.
+    /// The follower misses `lag` entries in the first attempt. A leader may keep some entries that
+    /// its snapshot covers, so later attempts miss more.
     pub fn catch_up_by_snapshot(&self, wiretap: &Wiretap, away: usize, lag: u64) -> u64 {
         let before = snapshots_to(wiretap, away).len();
         for missed in [lag, 100, 400] {
@@ -35,7 +35,7 @@ impl Cluster {
     /// can send other snapshots in the same form.
     ///
     /// They cannot if snapshots come in pieces, or if an additional field depends on the snapshot,
-    /// such as a checksum. A second snapshot shows that.
+    /// such as a checksum. Comparing with a second snapshot reveals such a field.
     pub fn sample_snapshots(&self, wiretap: &Wiretap, away: usize, lag: u64) -> (u64, bool) {
         let mut index = self.catch_up_by_snapshot(wiretap, away, lag);
         if snapshots_to(wiretap, away).iter().any(RecordedMessage::has_extras) {

@@ -1,4 +1,5 @@
-//! Makes a cluster of Rafts, each with a service of the harness, and controls it.
+//! Makes and controls a cluster of Rafts. On top of each Raft, the harness runs a service of its
+//! own, which reads the apply channel and makes snapshots.
 
 use std::collections::VecDeque;
 use std::sync::Arc;
@@ -23,8 +24,8 @@ use crate::core::lab::{Lab, Net};
 use crate::core::state_size::StateSize;
 use crate::submission::{ApplyStream, Submission};
 
-/// The delay of a message under the virtual clock. Without it, a command would be committed at the
-/// moment when a client gives it, and time would stand still while a client never waits.
+/// The delay of a message under the virtual clock. Without a delay, a command would commit at the
+/// moment of its submission, and a client that never sleeps would keep the clock from advancing.
 const LATENCY_MIN: Duration = Duration::from_micros(100);
 const LATENCY_MAX: Duration = Duration::from_millis(2);
 
@@ -42,7 +43,7 @@ pub struct Rafts {
     /// The highest index up to which a service has made a snapshot.
     pub(crate) snapshot_max: AtomicU64,
     applied: AppliedLog,
-    /// Until when the service of each server takes no apply message after the next one.
+    /// For each server, the time until which its service pauses after the next apply message.
     busy_until: Mutex<Vec<Duration>>,
     lag: Mutex<ServiceLag>,
 }
@@ -159,12 +160,12 @@ impl Cluster {
         cluster
     }
 
-    /// The server that is `steps` after `server`, in a circle.
+    /// The server that comes `steps` after `server`. The numbers wrap around.
     pub fn after(&self, server: usize, steps: usize) -> usize {
         (server + steps) % self.len()
     }
 
-    /// The servers that follow `server`, in a circle.
+    /// The next `COUNT` servers after `server`. The numbers wrap around.
     pub fn next_servers<const COUNT: usize>(&self, server: usize) -> [usize; COUNT] {
         std::array::from_fn(|place| self.after(server, place + 1))
     }
@@ -206,7 +207,8 @@ impl Cluster {
         self.status(server).standing == Standing::Connected
     }
 
-    /// The service of `server` takes one more apply message, and then none for the rest of this `time`.
+    /// Makes the service of `server` take one more apply message, and then none until `time` from
+    /// now.
     pub fn keep_service_busy(&self, server: usize, time: Duration) {
         self.shared.kind.busy_until.lock()[server] = now() + time;
     }
@@ -216,13 +218,13 @@ impl Cluster {
         *self.shared.kind.lag.lock() = lag;
     }
 
-    /// The leader may use `most` bytes to repair the log of `follower`, and has used `bytes`. `what`
-    /// names them.
+    /// Checks that the leader has used at most `most` bytes to repair the log of `follower`. It has
+    /// used `bytes`, and `what` describes them in the failure message.
     pub fn check_repair(&self, follower: usize, most: u64, bytes: u64, what: &str) {
         self.check(self.checkers().look_up(|it| it.check_repair(follower, most, bytes, what)));
     }
 
-    /// With snapshots, the saved Raft state must stay small.
+    /// Checks that the saved Raft state stays small in a cluster with snapshots.
     pub fn check_saved_state_bytes(&self) {
         const BYTES_MAX: usize = 2000;
         let expected = format!("a saved log of less than {BYTES_MAX} bytes, with snapshots");
@@ -237,8 +239,8 @@ impl Cluster {
     }
 }
 
-/// The snapshots of a service. It makes them in its loop, and does not receive from the apply
-/// channel meanwhile (rule N9).
+/// When a service makes snapshots. It makes them in its apply loop, and does not receive from the
+/// apply channel meanwhile (rule N9).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Interval {
     /// The number of entries between two snapshots. 10 means at the indexes 9, 19, 29 and so on.
@@ -247,6 +249,7 @@ pub struct Interval {
     pub only: Option<usize>,
 }
 
+/// The harness's service on top of one incarnation of a Raft. It checks each apply message.
 struct Applier {
     cluster: Cluster,
     who: ServerIncarnation,
@@ -258,7 +261,7 @@ struct Applier {
 }
 
 impl Applier {
-    /// Receives until the Raft closes the channel.
+    /// Handles apply messages until the Raft closes the channel.
     fn run(mut self, deliveries: ApplyStream) {
         for message in deliveries {
             let applied = self.apply(message);
@@ -286,7 +289,8 @@ impl Applier {
             cluster.checkers().snapshot_made(who.server, index, &snapshot);
             cluster.shared.kind.snapshot_max.fetch_max(index, Ordering::SeqCst);
             raft.snapshot(index, snapshot);
-            // Otherwise the voters in a snapshot show only if a crash comes before the next one.
+            // Check the snapshot's voters now. Otherwise wrong voters would show only if the server
+            // crashed before its next snapshot.
             if index == applied {
                 cluster.check(cluster.check_voters(&**raft, *who, index, AskedFor::OwnSnapshot));
             }
@@ -299,7 +303,7 @@ impl Applier {
         let snapshots = cluster.shared.kind.snapshots;
         match message {
             ApplyMsg::Snapshot { .. } if snapshots.is_none() => {}
-            // MIT's tests accept the dummy entry of a log until they make snapshots.
+            // MIT's tests accept a log's dummy entry at index 0, except in tests with snapshots.
             ApplyMsg::Command { index: 0, command }
                 if snapshots.is_none() && command.is_empty() => {}
             ApplyMsg::Command { index: index @ (0 | INDEX_LIMIT..), .. }
@@ -328,7 +332,8 @@ impl Applier {
                 cluster.update(server, |status| status.applied = Some(index));
                 cluster.emit(server, || ServerEvent::Delivers(index, shown(&command)));
                 cluster.checkers().judge(server, |known| known.applied(*who, index, &command));
-                // The voters come first, so they are known for each applied index, even after a crash.
+                // Record the voters before the entry, so that they are known for each applied
+                // index, even after a crash.
                 cluster.check_voters(
                     &*self.raft,
                     *who,

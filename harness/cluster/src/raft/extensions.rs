@@ -9,7 +9,7 @@ use crate::core::events::ServerEvent;
 use crate::core::group::CONFIRM_READ;
 
 impl Cluster {
-    /// Asks `server` to make `to` its successor. `None` if the server is down.
+    /// Asks `server` to transfer its leadership to `to`. `None` if the server is down.
     pub fn transfer_leadership(&self, server: usize, to: usize) -> Option<Result<(), Declined>> {
         let cluster = self.clone();
         self.incarnation(server)?.ask("transfer_leadership", move |raft| {
@@ -23,7 +23,8 @@ impl Cluster {
     /// or crashes meanwhile.
     pub fn confirm_read(&self, server: usize) -> Option<Result<u64, Declined>> {
         let cluster = self.clone();
-        // All this runs on the thread of the call, so the record has its line, and ends with its answer.
+        // All of this runs on the thread of the call, so the trace gets the call's source line, and
+        // the read ends together with its answer.
         self.incarnation(server)?.ask(CONFIRM_READ, move |raft| {
             let read = OpenRead { server, newest: cluster.applied().last_command(), called: now() };
             cluster.emit(server, || ServerEvent::ReadBegins(read.called));

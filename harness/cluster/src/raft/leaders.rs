@@ -1,4 +1,4 @@
-//! Checks of leaders and terms.
+//! Waits for leaders, and checks leaders and terms.
 
 use lab_messages::{Envelope, Kind};
 use lab_rules::{Act, Breach, seconds, servers};
@@ -22,17 +22,18 @@ impl<K: GroupKind> Group<K> {
         self.leader_within(ELECTION_LIMIT, among)
     }
 
-    /// The same with another limit, for elections that not every server can win.
+    /// Like `leader_among`, with a custom limit, for elections that not every server can win.
     pub fn leader_within(&self, limit: Duration, among: &[usize]) -> usize {
         self.wait_for_leader(limit, among, || self.leader_now(among))
     }
 
-    /// The same for a test that holds the AppendEntries of the winner, which then need not claim to lead.
+    /// Like `leader_within`, for a test that holds back the winner's AppendEntries. Such a winner
+    /// need not claim to lead.
     pub fn winner_within(&self, limit: Duration, among: &[usize]) -> usize {
         self.wait_for_leader(limit, among, || self.winner_now(among))
     }
 
-    /// That winner, if there is one already.
+    /// The server that `winner_within` waits for, if there is one already.
     pub fn winner_now(&self, among: &[usize]) -> Option<usize> {
         self.leader_now(among).or_else(|| self.held_winner(among))
     }
@@ -75,8 +76,8 @@ impl<K: GroupKind> Group<K> {
         self.checkers().look_up(|known| known.former_leader())
     }
 
-    /// Asks all servers for their state. So a report can show it, and two leaders of one term are
-    /// found.
+    /// Asks all servers for their state, so that a report can show it, and the checkers can find
+    /// two leaders of one term.
     pub fn look_at_all(&self) {
         for server in self.all() {
             self.state(server);
@@ -87,8 +88,8 @@ impl<K: GroupKind> Group<K> {
 impl Cluster {
     /// Waits about five seconds until a connected server claims to lead, and returns it.
     ///
-    /// If several claim to lead, it returns the one with the highest term. An old leader in a lower
-    /// term is no second leader. Two leaders in one term are a violation.
+    /// If several claim to lead, returns the one with the highest term. A deposed leader in a lower
+    /// term does not count as a second leader. Two leaders in one term are a violation.
     pub fn check_one_leader(&self) -> usize {
         let begin = now();
         for _ in 0..ROUNDS {
@@ -111,7 +112,7 @@ impl Cluster {
         )
     }
 
-    /// The term of all connected servers. They have a moment to agree.
+    /// Checks that all connected servers agree on a term within a second, and returns that term.
     pub fn check_terms(&self) -> u64 {
         let agreed = || {
             let terms = self.terms();
@@ -128,8 +129,8 @@ impl Cluster {
         })
     }
 
-    /// No connected server may have won an election since all others were disconnected. `then` is
-    /// the result of [`Cluster::terms`] at that moment.
+    /// Checks that no connected server has won an election since all others were disconnected.
+    /// `then` is the result of [`Cluster::terms`] at that moment.
     ///
     /// A candidate may already have had its votes by then. It continues as leader, and cannot know
     /// that it is alone. The classic test fails a correct Raft for that.

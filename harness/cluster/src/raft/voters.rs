@@ -1,5 +1,5 @@
-//! The voters of a cluster of part 5C: gives its servers target configurations, and collects their answers to
-//! `voters_at`.
+//! Membership changes (part 5C): gives the servers target configurations, and collects and checks
+//! their answers to `voters_at`.
 
 use std::sync::atomic::Ordering;
 
@@ -25,12 +25,12 @@ impl<K: GroupKind> Group<K> {
         self.voters_at(u64::MAX)
     }
 
-    /// Whether `servers` are a quorum of these voters.
+    /// Whether `servers` are a quorum of the current voters.
     pub fn has_quorum(&self, servers: &[usize]) -> bool {
         is_quorum(&servers.iter().copied().collect(), &self.voters())
     }
 
-    /// `None` if all servers vote, for the whole run.
+    /// Runs `work` on the history of the voters. `None` if the group's voters are fixed.
     fn with_history<T>(&self, work: impl FnOnce(&mut VoterHistory) -> T) -> Option<T> {
         self.referee.note(|notes| notes.voters.get_mut(&self.id()).map(work))
     }
@@ -57,8 +57,8 @@ impl Cluster {
         })
     }
 
-    /// The scenario has seen `target` settle. Each further configuration change fails the test, until a server
-    /// gets another target.
+    /// Declares that the change to `target` has finished. Any further configuration change fails
+    /// the test, until a server gets another target.
     pub fn expect_voters_to_stay(&self, target: &ServerSet) {
         self.with_history(|history| history.settle(target));
     }
@@ -78,7 +78,7 @@ impl Cluster {
         let voters = raft.voters_at(index);
         let due = if let AskedFor::Entry { .. } = asked_for { index - 1 } else { index };
         if self.applied().last_applied_in(who) != Some(due) {
-            return Ok(()); // The server has crashed, or the check of the order will fail.
+            return Ok(()); // The server has crashed, or the check of the apply order will fail.
         }
         let Some(voters) = voters else { return self.check_may_not_know(server, index, asked_for) };
         let answer = VotersAnswer { server, index, voters, at: now() };
@@ -88,6 +88,7 @@ impl Cluster {
         check.unwrap_or(Ok(())).map_err(|violation| violation.by(Act::Now(server)))
     }
 
+    /// Checks whether `voters_at` was allowed to return `None` for `index`.
     fn check_may_not_know(&self, server: usize, index: u64, asked_for: AskedFor) -> Check {
         let may_be_replaced = index < self.shared.kind.snapshot_max.load(Ordering::SeqCst);
         let is_killed = self.checkers().look_up(|known| known.is_killed(server));

@@ -23,13 +23,13 @@ pub struct RecordedMessage {
     pub method: MethodName,
     /// The number of the call. A request and its reply have the same one.
     pub call: CallId,
-    /// The calling server, unless a client called, and the called one.
+    /// The calling server; `None` if the caller is not a server of this cluster.
     pub from: Option<usize>,
     /// The called server.
     pub to: usize,
     /// The content.
     pub bytes: Vec<u8>,
-    /// When it reached its stage.
+    /// When the message reached the recorded stage: sent or delivered.
     pub at: Duration,
     stage: Stage,
     numbering: Numbering,
@@ -74,13 +74,14 @@ impl RecordedMessage {
     }
 }
 
-/// All messages of the paper's RPCs since it was made, in order.
+/// Records all messages of the paper's RPCs from its creation on, in order.
 #[derive(Clone, Default)]
 pub struct Wiretap {
     messages: Arc<Mutex<Vec<RecordedMessage>>>,
     /// Sender, receiver and time of every request, also of RPCs that the paper does not have.
     sent: Arc<Mutex<Vec<(usize, usize, Duration)>>>,
-    /// The terms in the vote requests of each server. Scenarios ask for them every millisecond.
+    /// The terms in the vote requests of each server. They have their own list, because scenarios
+    /// poll them every millisecond.
     candidacies: Arc<Mutex<BTreeMap<usize, Vec<u64>>>>,
 }
 
@@ -143,8 +144,8 @@ impl Wiretap {
         later.iter().filter(|it| it.stage == Stage::RequestSent).cloned().collect()
     }
 
-    /// When `from` has sent requests after `begin`: to `to`, or to anybody. A follower sends some only
-    /// when it asks for votes.
+    /// The times after `begin` at which `from` has sent a request to `to`, or to any server if that
+    /// is `None`. A follower sends requests only when it asks for votes.
     pub fn sent_since(&self, begin: Duration, from: usize, to: Option<usize>) -> Vec<Duration> {
         let is_to = |sent: usize| to.is_none_or(|to| to == sent);
         let sent = self.sent.lock();

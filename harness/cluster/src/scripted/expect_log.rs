@@ -1,4 +1,4 @@
-//! Checks how a server with scripted peers handles entries.
+//! Checks how the *subject*, the one real server among scripted peers, handles entries.
 
 use lab_messages::EntryId;
 use lab_rules::{Act, Breach, Violation, seconds};
@@ -13,7 +13,7 @@ use super::samples::PlayedEntry;
 pub(crate) const DELIVERY_LIMIT: Duration = Duration::from_secs(1);
 
 impl ScriptedPeers {
-    /// With `crash`, the subject crashes and starts again. It stays cut off.
+    /// Crashes and restarts the subject if `crash` is true. The subject stays cut off.
     pub fn restart_if(&self, crash: bool) {
         if !crash {
             return;
@@ -73,15 +73,16 @@ impl ScriptedPeers {
         Ok(())
     }
 
-    /// The subject must apply `index` soon, without another message.
+    /// Checks that the subject applies `index` soon, without another message.
     pub fn must_apply(&self, index: u64) {
         let expected =
             format!("server {} to apply index {index} without new messages", self.subject);
         self.must_reach(index, Breach::NOT_APPLIED_IN_SILENCE, expected);
     }
 
-    /// The subject must apply `index` soon, while its leader goes on with heartbeats. Applying only
-    /// after the next message does no harm, so only a test of C4 uses [`Self::must_apply`].
+    /// Checks that the subject applies `index` soon, while its leader keeps sending heartbeats.
+    /// Applying only after the next message does no harm, so only a test of C4 uses
+    /// [`Self::must_apply`].
     pub fn must_apply_with_heartbeats(&self, index: u64) -> PlayResult {
         if !self.applies_with_heartbeats(index)? {
             let expected = format!("server {} to apply the committed index {index}", self.subject);
@@ -110,7 +111,8 @@ impl ScriptedPeers {
         Ok(index <= self.last_applied())
     }
 
-    /// The subject has acknowledged a snapshot up to `index`, so it must soon have applied that much.
+    /// Checks that the subject soon applies up to `index`, after it has acknowledged a snapshot
+    /// that ends there.
     pub fn must_apply_snapshot(&self, index: u64) {
         let expected = format!("server {} to apply a snapshot up to index {index}", self.subject);
         self.must_reach(index, Breach::SNAPSHOT_IGNORED, expected);
@@ -142,7 +144,7 @@ impl ScriptedPeers {
             && self.applies_with_heartbeats(index) == Ok(true)
     }
 
-    /// The subject must not apply entries after `index`; `why` gives the reason.
+    /// Checks that the subject applies no entry after `index`; `why` gives the reason.
     pub fn must_not_apply_beyond(&self, index: u64, broken: Breach, why: &str) {
         self.sleep_ms(30);
         let applied = self.last_applied();

@@ -1,4 +1,5 @@
-//! Checks how a server with scripted peers handles votes, terms and its election timer.
+//! Checks how the *subject*, the one real server among scripted peers, handles votes, terms and its
+//! election timer.
 
 use lab_messages::{EntryId, Kind};
 use lab_rules::{Act, Breach, Violation, seconds};
@@ -8,9 +9,10 @@ use super::peers::{Overtaken, PlayResult, ScriptedPeers};
 use super::requests::Answer;
 use crate::raft::wiretap::RecordedMessage;
 
-/// A server may take this many times as long as its longest wait while others send messages to it.
+/// A safety factor: while the subject gets messages that must not restart its timer, it may take
+/// this many times its longest measured election timeout.
 const TIMEOUT: u32 = 8;
-/// The pause between these messages.
+/// The pause between two requests that the script repeats.
 const PAUSE_MS: u64 = 20;
 
 impl ScriptedPeers {
@@ -35,8 +37,9 @@ impl ScriptedPeers {
         Some(answer)
     }
 
-    /// The subject is in a much lower term, and the log is good enough, so it must grant its vote.
-    /// If it started its own election meanwhile, its term is still lower.
+    /// Checks that the subject grants its vote. The subject must be in a much lower term, and the
+    /// log that ends at `last` must be up to date. Then its term is still lower after an election
+    /// of its own.
     pub fn must_grant(&self, term: u64, candidate: usize, last: EntryId) -> PlayResult {
         let answer = self.ask_vote_until_heard(term, candidate, last).ok_or(Overtaken)?;
         if term < answer.term {
@@ -55,8 +58,8 @@ impl ScriptedPeers {
         Ok(())
     }
 
-    /// The subject has voted in `term`, so `candidate` may not get its vote now. `first` describes
-    /// the first vote.
+    /// Checks that the subject refuses `candidate`, because it has already voted in `term`. `first`
+    /// describes the first vote.
     pub fn must_not_vote_again(&self, term: u64, candidate: usize, first: &str) {
         let answer = self.ask_vote(term, candidate, EntryId::BEST);
         if answer.is_some_and(|answer| answer.yes) {
@@ -72,7 +75,7 @@ impl ScriptedPeers {
         }
     }
 
-    /// The subject was in `term`, so it may not return to an earlier one.
+    /// Checks that the subject, which has been in `term`, has not returned to an earlier term.
     pub fn must_not_be_below(&self, term: u64) {
         let has_restarted = self.has_restarted(self.subject);
         self.must_know_term(
@@ -81,12 +84,13 @@ impl ScriptedPeers {
         );
     }
 
-    /// The same, if a lower term is this `breach`.
+    /// Like `must_not_be_below`, but reports a lower term as `breach`.
     pub fn must_know_term(&self, term: u64, breach: Breach) {
-        // The answer to an old request has the current term. `state` may return a copy that is
-        // updated later.
+        // Ask with an outdated vote request, because its reply must have the current term. `state`
+        // may return a copy that is updated later.
         let answer = self.ask_vote(1, self.peer(1), EntryId::default());
-        // A refusal may only repeat the term of its request. Other tests are about that.
+        // Tolerate a refusal that merely echoes the term of its request. Other tests check for
+        // that.
         let tells_term = || self.state(self.subject).is_some_and(|state| term <= state.term);
         if let Some(answer) = answer
             && answer.term < term
@@ -110,8 +114,9 @@ impl ScriptedPeers {
         self.reached(self.wait_for(Duration::from_secs(5), 1, stood), &awaited)
     }
 
-    /// Lets the subject adopt `term` without giving its vote: the candidate has an empty log. Returns
-    /// whether it has. Some servers ignore the term of such a candidate.
+    /// Tries to make the subject adopt `term` without voting, through a candidate with an empty
+    /// log. Returns whether the subject has adopted it. Some servers ignore the term of such a
+    /// candidate.
     pub fn try_to_teach_term(&self, term: u64) -> bool {
         let has_adopted = || {
             let answer = self.ask_vote(term, self.peer(2), EntryId::default());
@@ -121,7 +126,8 @@ impl ScriptedPeers {
         self.wait_until(Duration::from_secs(5), PAUSE_MS, has_adopted)
     }
 
-    /// Like [`try_to_teach_term`](Self::try_to_teach_term), for a scenario that needs it.
+    /// Like [`try_to_teach_term`](Self::try_to_teach_term), but the run misses its precondition if
+    /// that fails.
     pub fn teach_term(&self, term: u64) {
         if !self.try_to_teach_term(term) {
             self.not_reached(format!(
@@ -146,14 +152,15 @@ impl ScriptedPeers {
         waits
     }
 
-    /// The timeout for the subject to start an election, with a wide margin.
+    /// Measures the subject's election timeout, and returns it with a wide margin.
     pub fn patience(&self) -> Duration {
         self.waits(3).into_iter().max().unwrap_or_default() * TIMEOUT
     }
 
-    /// The subject hears from a leader once. Then `speak` sends it `others`, and gets the leader's
-    /// term. The subject must start an election within `limit`, which is its
-    /// [`ScriptedPeers::patience`].
+    /// Checks that the subject starts an election within `limit`, which is its
+    /// [`ScriptedPeers::patience`], after it has heard from a leader once. Meanwhile `speak` keeps
+    /// sending it other requests, and gets the leader's term as its argument. `others` describes
+    /// those requests.
     pub fn must_stand(&self, limit: Duration, others: &str, speak: impl Fn(u64)) {
         self.play(|term| {
             let base = self.base();
@@ -179,8 +186,9 @@ impl ScriptedPeers {
         });
     }
 
-    /// Whether the subject's timer has run out since it `heard` the leader of `term`. A pre-vote shows that
-    /// too, because the next request of the script may rightly end it.
+    /// Whether the subject's timer has run out since it `heard` the leader of `term`. A pre-vote
+    /// counts too, because the script's next request may legitimately end the pre-vote before an
+    /// election starts.
     fn has_timed_out(&self, term: u64, heard: Duration) -> bool {
         let is_own =
             |it: &RecordedMessage| it.kind == Kind::PreVote && it.from == Some(self.subject);

@@ -1,7 +1,8 @@
-//! Checks that the subject takes the requests of scripted peers at all.
+//! Checks whether the *subject*, the one real server, accepts the requests of scripted peers at
+//! all.
 //!
-//! A script copies additional fields. So a checksum is wrong, and a timestamp or a sequence number is
-//! old. A server that ignores such a copy breaks no rule.
+//! A script copies the fields that a submission has added to its messages. So a checksum is wrong,
+//! and a timestamp or a sequence number is old. A server that ignores such a copy breaks no rule.
 
 use lab_messages::{EntryId, Kind};
 use lab_rules::{Breach, Violation};
@@ -9,12 +10,12 @@ use lab_rules::{Breach, Violation};
 use super::expect_log::DELIVERY_LIMIT;
 use super::peers::{Overtaken, ScriptedPeers};
 
-/// The copies get this old first, because a server may ignore only old ones.
+/// The test waits this long before it sends copies, because a server may reject only old copies.
 const AGE_MS: u64 = 3000;
 const TRIES: usize = 8;
 
 impl ScriptedPeers {
-    /// Whether the subject takes the vote requests, heartbeats and entries of scripted peers.
+    /// Whether the subject accepts the vote requests, heartbeats and entries of scripted peers.
     ///
     /// If it does not, all servers are down afterwards. The scenario must then judge with real peers.
     pub fn fits_design(&self) -> bool {
@@ -32,11 +33,12 @@ impl ScriptedPeers {
         false
     }
 
-    /// The same for a scenario that needs only vote requests or heartbeats.
+    /// Like `fits_design`, for a scenario that needs only vote requests or heartbeats.
     pub fn takes_copies_of(&self, kinds: &[Kind]) -> bool {
         for kind in kinds.iter().filter(|kind| self.samples.has_extras_in(**kind)) {
             self.sleep_ms(AGE_MS);
-            // The subject may keep a number for each peer, and accept the first copy from it.
+            // Send twice from each peer: the subject may keep a sequence number for each peer, and
+            // accept only the first copy.
             let peers = self.all_but(self.subject).repeat(2);
             if !peers.into_iter().all(|peer| self.accepts(*kind, peer)) {
                 self.give_up(
@@ -65,7 +67,7 @@ impl ScriptedPeers {
         (0..TRIES).find_map(attempt) == Some(true)
     }
 
-    /// A term that the subject has not reached. Those of the scenario's own leaders are much higher.
+    /// A term that the subject has not reached. The scenario's own leaders use much higher terms.
     fn next_term(&self) -> Option<u64> {
         Some(self.state(self.subject)?.term + 30)
     }
@@ -85,7 +87,8 @@ impl ScriptedPeers {
         self.all().for_each(|server| self.crash(server));
     }
 
-    /// The simplest history: a new leader appends two entries one by one, and commits each.
+    /// Whether the subject follows the simplest history: a new leader appends two entries one by
+    /// one, and commits each.
     fn applies_plain_entries(&self) -> bool {
         let applies_next = |term| -> Result<bool, Overtaken> {
             let base = self.base();

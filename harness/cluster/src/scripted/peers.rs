@@ -32,7 +32,7 @@ const TERM_STEP: u64 = 1000;
 /// clock, a script is shorter than an election timeout.
 const TRIES: u64 = 8;
 
-/// The subject is in a later term than the scripted leader.
+/// The error that interrupts a script: the subject is in a later term than the scripted leader.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Overtaken;
 
@@ -45,7 +45,7 @@ pub(super) struct History {
     pub(super) committed: u64,
 }
 
-/// A heartbeat that tells the subject only what it has accepted already.
+/// A heartbeat that only repeats what the subject has already accepted.
 #[derive(Clone, Copy, Default)]
 pub(crate) struct Reminder {
     pub(crate) term: u64,
@@ -82,7 +82,8 @@ impl ScriptedPeers {
     pub fn take_over(cluster: Cluster) -> Self {
         let wiretap = Wiretap::on(&cluster);
         let index = cluster.one(&cluster.random_command(), cluster.len());
-        // A leader would continue to lead when it is cut off, and never start an election.
+        // The subject must be a follower: a leader would keep leading when it is cut off, and never
+        // start an election.
         let steps = cluster.random(1..cluster.len());
         let subject = cluster.after(cluster.check_one_leader(), steps);
         Self::of(cluster, wiretap, subject, index)
@@ -90,7 +91,8 @@ impl ScriptedPeers {
 
     /// Cuts off `subject`. All servers have applied `index`, and `wiretap` has recorded all messages.
     pub fn of(cluster: Cluster, wiretap: Wiretap, subject: usize, mut index: u64) -> Self {
-        // An additional field may name the receiver, and so far the subject may have only snapshots.
+        // The samples need an AppendEntries with an entry for the subject, because an additional
+        // field may name the receiver. So far the subject may have received only snapshots.
         let brings_entry =
             |it: &RecordedMessage| it.to == subject && sample_entry(&it.bytes).is_some();
         if wiretap.requests(brings_entry).is_empty() {
@@ -106,7 +108,7 @@ impl ScriptedPeers {
             samples = Samples::of(&cluster, &wiretap, subject);
         }
         if samples.as_ref().is_some_and(|samples| !samples.entry_extras().is_empty()) {
-            // Two commands in a row show which of these fields count the entries.
+            // Two commands in a row show which additional fields of an entry are counters.
             index = cluster.agree_times(2, cluster.len());
             samples = Samples::of(&cluster, &wiretap, subject);
         }
@@ -118,14 +120,16 @@ impl ScriptedPeers {
             )
         };
         if samples.has_extras_in(Kind::AppendEntries) {
-            // If such a field is a timestamp, the sample must not have the newest. A server could take
-            // all its copies, and then be blamed for their order.
+            // An additional field may be a timestamp, so let newer requests follow the sample.
+            // Otherwise a server could accept all copies of the sample, and then be blamed for
+            // their order.
             cluster.sleep_ms(500);
         }
         let base = cluster.settle_after(index, &wiretap);
         let hidden_count = base.index.saturating_sub(cluster.applied().max_index());
         cluster.connect_only(&[]);
-        // The checkers would take the scripted peers for servers. So the scenario checks by itself.
+        // The checkers would mistake the scripted peers for real servers, so the scenario does its
+        // own checks.
         cluster.checkers().close();
 
         cluster.referee().note(|notes| {
@@ -185,7 +189,7 @@ impl ScriptedPeers {
         self.after(self.subject, steps)
     }
 
-    /// The scripted peers that follow the subject.
+    /// The next `COUNT` scripted peers after the subject.
     pub fn peers<const COUNT: usize>(&self) -> [usize; COUNT] {
         self.next_servers(self.subject)
     }
@@ -232,14 +236,15 @@ impl ScriptedPeers {
         }
     }
 
-    /// A term that is this many `steps` beyond the reach of the subject's elections.
+    /// The multiple of `TERM_STEP` that is `steps` steps above the subject's term, out of reach of
+    /// the subject's own elections.
     pub(super) fn term_above_subject(&self, steps: u64) -> u64 {
         let own = self.state(self.subject).map_or(0, |state| state.term);
         (own / TERM_STEP + steps) * TERM_STEP
     }
 
-    /// The scripted leader applies all entries up to `id`. Returns the last one. Its command depends
-    /// only on the index, so a script can be repeated.
+    /// Commits all entries up to `id` in the name of the scripted leader, and returns the last one.
+    /// A command depends only on its index, so a script can be repeated.
     pub fn committed_entry(&self, id: EntryId) -> PlayedEntry {
         let at = |index| command(format!("entry {index}"));
         for index in self.applied().max_index() + self.hidden_count + 1..=id.index {
@@ -255,8 +260,8 @@ impl ScriptedPeers {
 }
 
 impl Cluster {
-    /// The last entry of the log, once all servers have applied it. The command that they applied at
-    /// `index` is the last one; only no-op entries of new leaders can follow it.
+    /// Waits until all servers have applied the last entry of the log, and returns that entry. The
+    /// last command is at `index`; only no-op entries of new leaders can follow it.
     fn settle_after(&self, index: u64, wiretap: &Wiretap) -> EntryId {
         let last_sent = || {
             let sent = wiretap.requests(|request| request.kind == Kind::AppendEntries);

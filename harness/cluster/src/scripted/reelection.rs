@@ -1,9 +1,12 @@
-//! Lets scripted leaders go on after the subject has restarted and deposed them.
+//! Lets scripted leaders continue after the *subject*, the one real server, has restarted and
+//! deposed them.
 //!
-//! A server may start an election as soon as it starts. Its real peers would then elect their leader
-//! again, in a later term. A script has fixed terms, so it adds a number to those of its requests.
+//! A server may start an election as soon as it starts. Real peers would then elect their leader
+//! again, in a later term. A script has fixed terms, so this file adds an offset to the terms in
+//! its requests.
 
-/// More terms than the subject can start while it restarts.
+/// The growth of the offset at each restart. The subject cannot start this many terms while it
+/// restarts.
 const TERMS_PER_RESTART: u64 = 10;
 /// The time for a restarted server to check its election timer once.
 pub(super) const START_MS: u64 = 20;
@@ -13,12 +16,12 @@ pub(super) const START_MS: u64 = 20;
 pub(super) struct Reelection {
     /// Whether the subject has deposed the leaders of an earlier attempt.
     pub(super) is_needed: bool,
-    /// The term in a message minus that in the script.
+    /// The term in a message minus the term in the script.
     term_offset: u64,
 }
 
 impl Reelection {
-    /// The subject has restarted.
+    /// Raises the terms of all later requests. Call it after the subject has restarted.
     pub(super) fn raise_terms(&mut self) {
         self.term_offset += TERMS_PER_RESTART;
     }

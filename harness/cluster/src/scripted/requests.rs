@@ -1,4 +1,5 @@
-//! Sends requests to the subject in the names of its scripted peers, and reads its replies.
+//! Sends requests to the *subject*, the one real server, in the names of its scripted peers, and
+//! reads the replies.
 
 use lab_messages::{EntryId, Field, Reply, unreadable_value};
 use lab_rules::{Breach, Violation};
@@ -17,7 +18,7 @@ pub(crate) const INSTALL_TIMEOUT: Duration = Duration::from_millis(100);
 pub struct Answer {
     /// The term of the subject.
     pub term: u64,
-    /// The term in the reply. It differs from `term` only if it is 0.
+    /// The term in the reply. It differs from `term` only if the reply has term 0.
     pub told_term: u64,
     /// Whether the subject granted its vote or accepted the entries.
     pub yes: bool,
@@ -79,7 +80,7 @@ impl ScriptedPeers {
         Some(answer)
     }
 
-    /// A copy, so that no lock is held while a request waits.
+    /// Returns a copy of the state, so that no lock is held while a request waits.
     fn reelection(&self) -> Reelection {
         *self.reelection.lock()
     }
@@ -91,8 +92,8 @@ impl ScriptedPeers {
         }
     }
 
-    /// Like [`ScriptedPeers::replicate`], but the subject must not refuse the term. Returns whether it
-    /// accepts.
+    /// Like [`ScriptedPeers::replicate`], but returns `Overtaken` if the subject is in a later term
+    /// or does not answer. Otherwise returns whether the subject accepts the entries.
     pub fn append(
         &self,
         term: u64,
@@ -116,8 +117,8 @@ impl ScriptedPeers {
         Ok(answer.yes)
     }
 
-    /// Sends a snapshot as the `leader` of `term`. `None` if there is no answer. The subject accepts
-    /// unless its term is later, or its reply says otherwise.
+    /// Sends a snapshot as the `leader` of `term`. `None` if there is no answer. The snapshot
+    /// counts as accepted unless the subject is in a later term, or its reply has `success: false`.
     pub fn ask_install(
         &self,
         term: u64,
@@ -144,8 +145,8 @@ impl ScriptedPeers {
         Some(Answer { term: own, told_term, yes })
     }
 
-    /// Gives the subject time to save a snapshot that it has acknowledged: it may wait until its service
-    /// has taken it. `None` if the subject crashes first.
+    /// Gives the subject time to save a snapshot that it has acknowledged, because a Raft may wait
+    /// until its service has taken the snapshot. `None` if the subject crashes first.
     fn let_install(&self, data: &[u8]) -> Option<()> {
         let persister = self.incarnation(self.subject)?.persister.clone();
         // The snapshots of the battery's service grow with their index.
@@ -154,7 +155,8 @@ impl ScriptedPeers {
         (is_saved() || self.is_running(self.subject)).then_some(())
     }
 
-    /// Sends the service's snapshot of `last` as the leader of `term`, which is not to be refused.
+    /// Sends the service's snapshot up to `last` as the leader of `term`. Returns `Overtaken` if
+    /// the subject is in a later term, does not answer, or keeps refusing a new snapshot.
     pub fn install(&self, term: u64, last: EntryId, data: &[u8]) -> PlayResult {
         let is_installed = || {
             let Some(answer) = self.ask_install(term, self.peer(1), last, data) else {
@@ -177,7 +179,8 @@ impl ScriptedPeers {
         Ok(())
     }
 
-    /// The scripted leader of `term` applies all entries up to `last`, and sends its snapshot.
+    /// Commits all entries up to `last` in the name of the scripted leader of `term`, and sends its
+    /// snapshot.
     pub fn install_up_to(&self, term: u64, last: EntryId) -> PlayResult {
         self.committed_entry(last);
         self.install(term, last, &self.applied().snapshot(last.index))
@@ -207,7 +210,8 @@ impl ScriptedPeers {
         Answer { term: self.true_term(told_term), told_term, yes }
     }
 
-    /// A reply with term 0 hides the subject's term. Only one test is about that.
+    /// The subject's real term, given the term in its reply. If the reply has term 0, this asks
+    /// `state` instead, because only one test is about that deviation.
     fn true_term(&self, told: u64) -> u64 {
         if 0 < told {
             return told;

@@ -1,4 +1,5 @@
-//! Requests of the submission, from which scripted peers make their own.
+//! Recorded requests of the submission. Scripted peers use them as templates for their own
+//! requests.
 
 use std::collections::BTreeMap;
 
@@ -30,13 +31,15 @@ pub(crate) struct Samples {
 }
 
 impl Samples {
-    /// `None` if the submission has sent no vote request or no entry that can be copied.
+    /// Picks the samples from `wiretap`. `None` if the submission has sent no vote request or no
+    /// entry that can be copied.
     pub(crate) fn of(cluster: &Cluster, wiretap: &Wiretap, subject: usize) -> Option<Self> {
         let all = wiretap.requests(|request| request.from.is_some());
         let numbering = cluster.directory.numbering();
         let mut zeros = Zeros::numbered(numbering);
         all.iter().for_each(|request| zeros.learn(&request.bytes));
-        // Only the first leader shows which of the requests before it were pre-votes.
+        // Classify the requests again: only once there is a leader is it clear which earlier
+        // requests were pre-votes.
         let pre_votes = cluster.directory.pre_votes(cluster.id());
         let kind = |it: &RecordedMessage| Kind::of(&pre_votes.read(it.method.method, &it.fields()));
         let best = |wanted: Kind| {
@@ -152,7 +155,8 @@ impl Samples {
     }
 }
 
-/// The counters that the last two entries in these requests show.
+/// Finds the additional fields that grow by one with each entry, from the last two entries in
+/// `requests`.
 fn counters_of(requests: &[RecordedMessage], numbering: Numbering) -> Option<Vec<Counter>> {
     let mut log = BTreeMap::new();
     log.extend(requests.iter().filter_map(|it| entries_of(&it.bytes, numbering)).flatten());

@@ -1,4 +1,4 @@
-//! The messages between groups, and between groups and clients: cuts, holds and repeats them.
+//! Cuts, holds and repeats the messages between groups, and between groups and clients.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -18,7 +18,7 @@ use super::script::ScriptFaults;
 /// A recording keeps at most this many different requests.
 const RECORDED_MAX: usize = 300;
 
-/// The requests between groups since it was made. Equal requests count once.
+/// Records the requests between groups from its creation on. Equal requests count once.
 #[derive(Clone, Default)]
 pub struct Recording {
     requests: Arc<Mutex<Vec<RecordedRequest>>>,
@@ -41,7 +41,7 @@ impl Recording {
 
 #[derive(Clone, PartialEq)]
 struct RecordedRequest {
-    /// It is compared first, because most requests already differ in their length.
+    /// This field comes first so that it is compared first: most requests already differ in length.
     bytes: Vec<u8>,
     caller: String,
     called: String,
@@ -76,23 +76,23 @@ impl ShardedCluster {
         }
     }
 
-    /// The group handles the requests of this client, but its replies are lost, until
-    /// [`mend`](Self::mend).
+    /// Loses the replies of group `id` to this client, until [`mend`](Self::mend). The group still
+    /// handles the client's requests.
     pub fn lose_replies(&self, id: GroupId, client: usize) {
         for server in &self.group(id).shared.members.names {
             self.network().cut(server, &format!("client {client}"));
         }
     }
 
-    /// The client does not reach these servers of a group, until [`mend`](Self::mend).
+    /// Stops the messages of the client to these servers of a group, until [`mend`](Self::mend).
     pub fn cut_client(&self, client: usize, id: GroupId, servers: &[usize]) {
         for server in servers {
             self.network().cut(&format!("client {client}"), self.group(id).name(*server));
         }
     }
 
-    /// The messages within a group take this long, until [`mend`](Self::mend). So an entry stays
-    /// uncommitted for long enough to aim a fault at it.
+    /// Delays the messages within a group by `latency`, until [`mend`](Self::mend). An entry then
+    /// stays uncommitted long enough for a fault to hit it.
     pub fn slow_down(&self, id: GroupId, latency: Duration) {
         let group = self.group(id);
         for one in group.all() {
@@ -159,8 +159,8 @@ impl ShardedCluster {
         recording
     }
 
-    /// Lets all recorded requests arrive again, as a network may. Nobody gets their replies. A cut
-    /// does not stop them, because they left before it.
+    /// Delivers all recorded requests again, as a network may, and discards their replies. A cut
+    /// does not stop them, because they were sent before it.
     pub fn repeat(&self, recording: &Recording) {
         let requests = recording.requests.lock().clone();
         for RecordedRequest { caller, called, method, bytes } in requests {

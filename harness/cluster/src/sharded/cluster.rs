@@ -194,7 +194,8 @@ impl ShardedCluster {
         &self.groups[(id - A) as usize]
     }
 
-    /// Says what the scenario does now. A failure shows these words in the path of its shard.
+    /// Describes what the scenario does now. A failure report shows the text in the history of its
+    /// shard.
     pub fn tell(&self, text: impl Into<String>) {
         let text = text.into();
         self.referee().emit(|| Event::Step(text.clone()));
@@ -220,7 +221,8 @@ impl ShardedCluster {
         self.groups.iter().for_each(|group| self.restart(group.gid()));
     }
 
-    /// With a limit for snapshots, all saved logs must be small. Without one, there is no snapshot.
+    /// Checks that all saved logs are small if the setup has snapshots, and otherwise that no
+    /// server has saved a snapshot.
     pub fn check_saved_bytes(&self) {
         for group in &self.groups {
             match self.snapshot_above {

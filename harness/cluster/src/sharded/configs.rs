@@ -1,4 +1,5 @@
-//! The scenario's side of the controller: new configurations, and who learns of them.
+//! Lets a scenario act as the controller: it makes new configurations, and decides which servers
+//! and clients learn of them.
 
 use std::time::Duration;
 
@@ -8,8 +9,8 @@ use super::cluster::ShardedCluster;
 use super::roster::{A, B, C};
 use crate::core::events::Event;
 
-/// The owners for each set of groups. The shares are even, and one join or leave moves the fewest
-/// shards.
+/// The owner of each shard for this set of groups. The shares are even, and one join or leave moves
+/// the fewest shards.
 fn balanced(members: &[GroupId]) -> [GroupId; SHARD_COUNT] {
     match members {
         [only] => [*only; SHARD_COUNT],
@@ -62,19 +63,20 @@ impl ShardedCluster {
         self.configure(balanced(&members));
     }
 
-    /// Makes a balanced configuration without these groups. One must remain.
+    /// Makes a balanced configuration without these groups. At least one group must remain.
     pub fn leave(&self, groups: &[GroupId]) {
         let members = self.config().groups.into_keys().filter(|group| !groups.contains(group));
         self.configure(balanced(&members.collect::<Vec<_>>()));
     }
 
-    /// Adds a new configuration to the reports. Call it for those of the submission's controller.
+    /// Adds a new configuration to the reports. A scenario calls this for the configurations of the
+    /// submission's own controller.
     pub fn note_config(&self, config: &Config) {
         self.referee().emit(|| Event::Configuration(config.clone()));
         self.shard_notes.add_config(config);
     }
 
-    /// The queries of these servers wait, until [`mend`](Self::mend).
+    /// Blocks the queries of these servers to the controller, until [`mend`](Self::mend).
     pub fn cut_from_controller(&self, id: GroupId, servers: &[usize]) {
         for name in servers.iter().map(|server| self.group(id).name(*server)) {
             self.wiring.script.lock().faults.cut_off.insert(name.to_owned());
@@ -84,7 +86,8 @@ impl ShardedCluster {
         }
     }
 
-    /// The scripted controller tells this client of no later configuration, until [`mend`](Self::mend).
+    /// Hides all later configurations of the scripted controller from this client, until
+    /// [`mend`](Self::mend).
     pub fn pin_config(&self, client: usize) {
         let mut script = self.wiring.script.lock();
         let number = script.latest().number;
@@ -96,7 +99,7 @@ impl ShardedCluster {
         self.wiring.script.lock().faults.pinned.remove(&format!("client {client}"));
     }
 
-    /// The answers of the scripted controller take this much longer, until [`mend`](Self::mend).
+    /// Delays the answers of the scripted controller by `delay`, until [`mend`](Self::mend).
     pub fn delay_controller(&self, delay: Duration) {
         self.wiring.script.lock().faults.delay = delay;
     }

@@ -14,7 +14,8 @@ use crate::core::events::{Event, Observer};
 use crate::ctrler::CtrlerCluster;
 use crate::submission::{Handles, MakeCtrlerClerk};
 
-/// Everything that the handles lead to. It has no [`Network`], because the network owns the servers.
+/// The data from which handles are made. It holds no [`Network`], because the network owns the
+/// servers.
 pub(super) struct Wiring {
     server_names: Mutex<Vec<String>>,
     pub(super) script: Arc<Mutex<Script>>,
@@ -75,7 +76,7 @@ impl Wiring {
     }
 }
 
-/// Tells the observer which configurations a party gets.
+/// Wraps a controller handle, and reports each query of a server or clerk to the observer.
 struct Recorded<C> {
     controller: C,
     observer: Arc<dyn Observer>,
@@ -96,7 +97,7 @@ impl<C: Controller> Controller for Recorded<C> {
 
 struct Ends {
     ends: BTreeMap<String, ClientEnd>,
-    /// A call to a name that no server has gets no reply.
+    /// The end for an unknown server name. A call through it gets no reply.
     nowhere: ClientEnd,
 }
 

@@ -1,7 +1,7 @@
 //! A sharded key/value service under test: its groups, their configurations, and its clients.
 //!
-//! The harness tells messages apart only by their senders and receivers. So the groups may move
-//! shards with any messages.
+//! The harness tells messages apart only by their senders and receivers, so a submission may move
+//! shards with RPCs of its own design.
 
 mod between;
 mod cluster;

@@ -27,7 +27,7 @@ pub struct Crossing {
     pub direction: Direction,
 }
 
-/// Finds the group of a server's name.
+/// Maps the name of a server to its group.
 #[derive(Clone)]
 pub(super) struct Roster {
     pub(super) directory: Arc<Parties>,

@@ -8,7 +8,7 @@ use labapi::{Config, Controller};
 use labrt::thread;
 use parking_lot::Mutex;
 
-/// A query takes about as long as one to a real controller.
+/// The duration of a query. It is about that of a query to a real controller.
 const QUERY_TIME: Duration = Duration::from_millis(4);
 /// A party that is cut off from the controller tries again after this time.
 const RETRY_PAUSE: Duration = Duration::from_millis(20);

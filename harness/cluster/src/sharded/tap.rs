@@ -6,7 +6,7 @@ use super::roster::Roster;
 use crate::core::shard_notes::ShardNotes;
 use crate::core::world::World;
 
-/// Begins the notes of a run with these groups.
+/// Creates the shard notes of a run, and taps the network to fill them.
 pub(super) fn attach(world: &World, roster: Roster) -> ShardNotes {
     let shard_notes = ShardNotes::default();
     world.referee.note(|notes| notes.shard_notes = Some(shard_notes.clone()));

@@ -1,5 +1,5 @@
-//! The clients of a sharded service, and their usual work. Each written value is unique, so a read
-//! shows which one is lost or doubled.
+//! The clients of a sharded service, and their workloads. Each written value is unique, so a read
+//! shows which write was lost or duplicated.
 
 use std::sync::atomic::Ordering;
 use std::time::Duration;
@@ -11,7 +11,7 @@ use super::cluster::ShardedCluster;
 use crate::core::flag::Flag;
 use crate::kv::{Background, Clerk, Client, Keys};
 
-/// A key of each shard. It ends with the number of its shard.
+/// One key for each shard. Each key ends with the number of its shard.
 pub const KEYS: [&str; SHARD_COUNT] = ["d0", "e1", "f2", "g3", "h4", "i5", "j6", "k7", "l8", "m9"];
 
 /// After the last fault, the groups have this time to work through all configurations.
@@ -64,7 +64,7 @@ impl ShardedCluster {
         KEYS.iter().for_each(|key| self.put(client, key));
     }
 
-    /// Reads each of the [`KEYS`]. The check of the history judges the values.
+    /// Reads each of the [`KEYS`]. The linearizability check judges the values later.
     pub fn read_all(&self, client: &mut Client) {
         KEYS.iter().for_each(|key| drop(client.get(key)));
     }
@@ -103,9 +103,9 @@ impl ShardedCluster {
         Background::start(client, "the get", move |client| drop(client.get(key)))
     }
 
-    /// Starts a client for each shard. It pauses for about `pause_ms` after each operation. With its
-    /// own key it appends in two of three cases, and reads in the others. With random keys it
-    /// appends in half of the cases, puts in 5 %, and reads in the others.
+    /// Starts a client for each shard. A client pauses for about `pause_ms` after each operation.
+    /// With its own key, it appends in two of three cases, and otherwise reads. With random keys,
+    /// it does 50 % appends, 5 % puts and 45 % gets.
     pub fn start_writers(&self, keys: Keys, pause_ms: u64) -> Writers {
         let stop = Flag::default();
         let start = |own: &'static str| {
