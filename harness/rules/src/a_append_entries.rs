@@ -1,5 +1,5 @@
-//! Checks A1 to A4: how a follower handles AppendEntries, and the log that results from it.
-//! `c_commit` checks A5, and `e_elections` checks A6.
+//! Rules A1, A2, A3, A4, A5, A6 and A7: how a follower handles AppendEntries, and the log that
+//! results. This file checks the first four. `c_commit` checks A5, and `e_elections` checks A6.
 
 use lab_messages::{Entry, EntryId};
 
@@ -68,7 +68,7 @@ breaches! {
 
 impl Observations {
     /// Checks A2 when leader `server` of `term` sends this entry: the leader must not have changed
-    /// its log. Figure 3, leader append-only. Reports call this A2, too.
+    /// its log. This is leader append-only of Figure 3, which reports also file under A2.
     pub(crate) fn check_leader_appends(&mut self, server: usize, term: u64, id: EntryId) -> Check {
         let Some(earlier) = self.entries.extend_log(term, id) else { return Ok(()) };
         let earlier = EntryId { term: earlier, ..id };
@@ -79,16 +79,18 @@ impl Observations {
         ))
     }
 
-    /// Checks for a deviation from N7 when leader `server` of `term` sends a heartbeat after `prev`. Returns
-    /// whether the term of `prev` may be a stand-in: the leader has got an entry for this index, and nobody
-    /// has sent this one. No follower can match it, so the heartbeat shows nothing of the leader's log.
+    /// Checks for a deviation from N7 when leader `server` of `term` sends a heartbeat after
+    /// `prev`. Returns whether the term of `prev` may be a *stand-in*, a placeholder for the real
+    /// term: the leader has received an entry for this index, but no server has sent one with this
+    /// term. No follower can match it, so the heartbeat shows nothing of the leader's log.
     pub(crate) fn check_stand_in(&mut self, server: usize, term: u64, prev: EntryId) -> bool {
-        // The leader keeps the term of its snapshot's last entry, and needs it in elections.
+        // At its snapshot's index, a leader needs no stand-in: it keeps that term for elections.
         let is_kept = prev.index == self.servers[server].saved.snapshot_index;
         if is_kept || !self.entries.is_unsent(prev) || self.never_got(server, prev.index) {
             return false;
         }
-        // A heartbeat may leave late, and its leader need not have had what later terms have committed.
+        // A heartbeat may leave late, so compare only with entries that this term or an earlier one
+        // has committed.
         if self.committed.missing(term + 1, prev).is_some()
             && let Some(known) = self.committed.entry_at(prev.index)
         {
@@ -138,7 +140,8 @@ impl Observations {
         let has_prev = prev.index <= self.servers[server].snapshot_sent_max()
             || self.entries.has_reached(prev, server)
             || self.may_have_written_alone(server, prev);
-        // Its committed entries match every leader's, so it need not look at a stand-in for their term.
+        // The server's committed entries match every leader's log, so it may accept a stand-in for
+        // their term.
         let may_be_committed = || {
             let entry = self.committed.entry_at(prev.index);
             !self.has_fixed_voters || entry.is_some_and(|it| self.entries.has_reached(it, server))
@@ -167,8 +170,9 @@ impl Observations {
         .unproven_if(self.may_be_damaged(server)))
     }
 
-    /// `server` has acknowledged `held`, and names a log that ends at `last`. Old entries after
-    /// `held` prove A2 only if the server got them, and no snapshot or restart changed its log.
+    /// Refines a `REPLACED_ENTRY_KEPT` violation: `server` has acknowledged `held`, but names a log
+    /// that ends at `last`. Old entries after `held` prove A2 only if the server has received them,
+    /// and no snapshot or restart has changed its log.
     pub(crate) fn explain_kept_entries(
         &self,
         violation: Violation,

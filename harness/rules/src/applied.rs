@@ -12,18 +12,19 @@ use crate::{Act, Breach, Check, ServerIncarnation, Violation, shown};
 /// The bytes of a command.
 pub type Command = Arc<[u8]>;
 
-/// The service of all servers. It records which server applied which command.
+/// The state machine of the harness's service, for all servers. It records which server applied
+/// which command.
 ///
 /// The record survives crashes, because a restarted server must apply the same commands again.
 pub struct AppliedLog(Mutex<Records>);
 
-/// All servers apply the same commands in the same order. So there is one log, and each server
-/// has applied a first part of it.
+/// The log and each server's progress. All servers apply the same commands in the same order, so
+/// there is one log, and each server has applied a prefix of it.
 struct Records {
     /// The commands from index 1, each with the server that applied it first.
     log: Vec<(Command, usize)>,
     servers: Vec<Progress>,
-    /// The indexes that a scripted leader has committed. It applies nothing.
+    /// The indexes that a scripted leader has committed. Such a leader applies nothing itself.
     scripted: Vec<u64>,
 }
 
@@ -35,7 +36,8 @@ struct Progress {
     last_applied: u64,
     /// The last index that it has applied in any incarnation. A snapshot resets it, as in MIT's tests.
     reached: u64,
-    /// The index from which its last apply message, a snapshot, has taken the service back.
+    /// If the last apply message was an old snapshot, the index that the service had reached before
+    /// it.
     went_back_from: Option<u64>,
 }
 
@@ -57,16 +59,16 @@ struct Content<'a> {
 }
 
 impl AppliedLog {
-    /// No server has applied anything yet.
+    /// Makes a record in which no server has applied anything yet.
     #[doc(hidden)]
     pub fn new(servers: usize) -> Self {
         let servers = vec![Progress::default(); servers];
         Self(Mutex::new(Records { log: Vec::new(), servers, scripted: Vec::new() }))
     }
 
-    /// A new incarnation begins, with its saved snapshot if it has one. Apply messages of earlier incarnations
-    /// are ignored from now on: under the real clock, the service of a crashed server may still record one.
-    /// Fails if the service did not make this snapshot.
+    /// Records that a new incarnation begins, with its saved snapshot if it has one. Fails if the
+    /// service did not make this snapshot. Apply messages of earlier incarnations are ignored from
+    /// now on, because under the real clock the service of a crashed server may still record one.
     #[doc(hidden)]
     pub fn begin_incarnation(&self, who: ServerIncarnation, snapshot: &[u8]) -> Check {
         {
@@ -78,8 +80,8 @@ impl AppliedLog {
         if snapshot.is_empty() { Ok(()) } else { self.ingest(who, None, snapshot) }
     }
 
-    /// A server applies a command in this incarnation.
-    /// Fails if the index is not the next one, or if a server has applied another command there.
+    /// Records that incarnation `who` applies a command. Fails if the index is not the next one, or
+    /// if a server has applied another command there.
     #[doc(hidden)]
     pub fn record(&self, who: ServerIncarnation, index: u64, command: Vec<u8>) -> Check {
         let server = who.server;
@@ -127,7 +129,8 @@ impl AppliedLog {
         Ok(())
     }
 
-    /// A scripted `leader` commits the next command. A server that applies this index must apply it.
+    /// Records that a scripted `leader` commits the next command. A server that applies this index
+    /// must apply the same command.
     #[doc(hidden)]
     pub fn commit_scripted(&self, leader: usize, command: Command) {
         let Records { log, scripted, .. } = &mut *self.0.lock();
@@ -135,14 +138,14 @@ impl AppliedLog {
         scripted.push(log.len() as u64);
     }
 
-    /// A server applies a snapshot in this incarnation. It replaces the commands of the service.
-    /// Fails if the service did not make this snapshot for `index`.
+    /// Records that incarnation `who` applies a snapshot, which replaces the commands of its
+    /// service. Fails if the service did not make this snapshot for `index`.
     #[doc(hidden)]
     pub fn install(&self, who: ServerIncarnation, index: u64, data: &[u8]) -> Check {
         self.last_applied_in(who).map_or(Ok(()), |_| self.ingest(who, Some(index), data))
     }
 
-    /// Checks N4 before that: the snapshot must not take the service back.
+    /// Checks N4 before `install`: the snapshot must not end before the last applied index.
     #[doc(hidden)]
     pub fn check_not_stale(&self, who: ServerIncarnation, index: u64) -> Check {
         let Some(last) = self.last_applied_in(who).filter(|last| index < *last) else {
@@ -156,8 +159,8 @@ impl AppliedLog {
         .by(Act::Now(who.server)))
     }
 
-    /// Continues the service from a snapshot. The service must have made it; `index` is its last
-    /// index, if that is known.
+    /// Restores the service from a snapshot, which the service must have made. `index` is the
+    /// snapshot's last index, if that is known.
     fn ingest(&self, who: ServerIncarnation, index: Option<u64>, data: &[u8]) -> Check {
         let made_for = self.index_of(data);
         if let Some(end) = made_for.filter(|end| index.is_none_or(|index| index == *end)) {

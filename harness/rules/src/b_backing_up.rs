@@ -31,10 +31,10 @@ breaches! {
         "a leader needs too many steps to find where two logs differ";
 }
 
-/// Checks B4: the network has carried `bytes`, and one copy of each command for each server has
+/// Checks B4: the network has carried `bytes`, while one copy of each command for each server takes
 /// `needed` bytes.
 pub fn check_sent_once(needed: u64, bytes: u64, what: &str) -> Check {
-    /// For headers, replies and heartbeats.
+    /// The allowance for headers, replies and heartbeats.
     const OVERHEAD_BYTES: u64 = 50_000;
     check_at_most(needed + OVERHEAD_BYTES, bytes, Breach::TOO_MANY_BYTES, what)
 }
@@ -42,7 +42,8 @@ pub fn check_sent_once(needed: u64, bytes: u64, what: &str) -> Check {
 /// Checks B3 for a `follower` with this many `wrong` entries of one term. `tried` has the previous
 /// index of each request to it, in order. A leader that skips whole terms needs only a few steps.
 pub fn check_steps_back(follower: usize, wrong: u64, tried: &[u64]) -> Check {
-    // Only steps back count. A follower also refuses messages that have overtaken others.
+    // Count only steps back, not refusals: a follower also refuses messages that have overtaken
+    // others.
     let mut lowest = u64::MAX;
     let mut steps = 0;
     let most = wrong / 4;
@@ -64,7 +65,8 @@ pub fn check_steps_back(follower: usize, wrong: u64, tried: &[u64]) -> Check {
 }
 
 impl Observations {
-    /// Checks B1 and B2: the leader has repaired the log of `follower` with this many `bytes`.
+    /// Checks B1 and B2: the leader has used `bytes` to repair the log of `follower`, and may use
+    /// `most`.
     pub fn check_repair(&self, follower: usize, most: u64, bytes: u64, what: &str) -> Check {
         let check = check_at_most(most, bytes, Breach::CONFLICT_COSTS_TOO_MUCH, what);
         let Some((end, after)) = self.servers[follower].sent_too_much else { return check };

@@ -1,4 +1,5 @@
-//! A rule, and a way to break it. Each letter's file lists its rules and violations.
+//! Defines `Rule`, and `Breach`, a kind of violation. The file of each rule letter declares its own
+//! with `r` and `breaches!`.
 
 use crate::LabOnly;
 
@@ -7,7 +8,7 @@ use crate::LabOnly;
 pub struct Rule {
     /// Its ID in the student guide.
     pub id: &'static str,
-    /// The rule in words.
+    /// The statement of the rule.
     pub text: &'static str,
     /// A hint for a student whose program breaks it.
     pub hint: &'static str,
@@ -35,50 +36,53 @@ pub struct Description {
     pub(crate) name: &'static str,
     /// The visible effect, without a guess at the cause. It is the first line of a failure.
     pub symptom: &'static str,
-    /// How bad it is.
+    /// The severity, which decides which tests the violation fails.
     pub severity: Severity,
     /// The rules that may be broken, the most likely one first. They are advice, and decide no verdict.
     pub rules: &'static [&'static str],
     /// Whether the symptom itself is a violation of the first rule. The other rules are then its
     /// possible causes.
     pub is_proof: bool,
-    /// Whether it only wastes work or time, and many scenarios see it. See `Test::fails_for`.
+    /// Whether the violation only wastes work or time, and many scenarios see it. See
+    /// `Test::fails_for`.
     pub is_cost: bool,
-    /// Whether it misses a limit on time or resources, while the cluster still works. Only a classic test
-    /// charges for that in full.
+    /// Whether the violation is a missed limit on time or resources, while the cluster still works.
+    /// Only a classic test deducts its full points for that.
     #[doc(hidden)]
     pub is_own_limit: bool,
     /// Whether it exceeds a limit on a count or a size. Under the real clock, the scheduler can cause that.
     #[doc(hidden)]
     pub is_amount: bool,
-    /// A targeted test that names only rules fails for it if it names one of these. They decide grades,
-    /// so they do not follow `rules`.
+    /// A targeted test that lists rules but no violations fails for this violation if it lists one
+    /// of these rules. This list decides grades, so it is kept apart from `rules`, which is only
+    /// advice.
     #[doc(hidden)]
     pub hazard_of: &'static [&'static str],
-    /// Whether its only evidence is that a server did not save something.
+    /// Whether the violation's only evidence is that a server did not save something.
     #[doc(hidden)]
     pub is_missing_save: bool,
-    /// Whether so many bugs have its symptom that the symptom is no reason for any rule.
+    /// Whether so many bugs cause this symptom that it points to no particular rule.
     #[doc(hidden)]
     pub is_vague: bool,
-    /// The way back to the lines of the submission.
+    /// How the diagnosis traces the violation back to lines of the submission.
     #[doc(hidden)]
     pub trail: Trail,
     /// A report shows the failures of one family as one cause.
     #[doc(hidden)]
     pub family: Option<Family>,
-    /// The rules about moves that may cause it in a sharded service.
+    /// The rules about shard moves that may cause the violation in a sharded service.
     #[doc(hidden)]
     pub move_rules: Option<&'static [&'static str]>,
     /// Advice that replaces the hint of its first rule.
     #[doc(hidden)]
     pub hint: Option<&'static str>,
-    /// The requirement that it misses, if MIT's course does not have that. A deviation has one by default.
+    /// The requirement that the violation misses, if only this lab has it and MIT's course does
+    /// not. A deviation has one by default.
     #[doc(hidden)]
     pub lab_only: Option<LabOnly>,
 }
 
-/// The thing that the trail of a violation follows.
+/// The starting point of a violation's trail, which lists the events that led to the failure.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Trail {
     /// The server or the client that shows the violation.
@@ -91,7 +95,7 @@ pub enum Trail {
     Reply,
     /// An entry on its way to all servers.
     Entry,
-    /// The line that sends most.
+    /// The source line that sends the most requests.
     Traffic,
     /// An election that no majority should have allowed.
     Disruption,
@@ -101,17 +105,17 @@ pub enum Trail {
     Transfer,
     /// The last read at a server.
     Read,
-    /// The way on which a server came to its voters.
+    /// The steps by which a server arrived at its set of voters.
     Voters,
     /// The join, leave or move that has made a configuration.
     Change,
     /// The gets and puts of a distributed lock.
     Lock,
-    /// No line of the submission has led to it.
+    /// No trail: no line of the submission has led to the violation.
     Nothing,
 }
 
-/// The symptoms that one bug shows in turn, depending on the test and on the seed.
+/// A group of symptoms that one bug can cause, depending on the test and on the seed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Family(pub &'static str);
 
@@ -123,10 +127,10 @@ impl Family {
     pub(crate) const UNWRITTEN: Self = Self(lab_record::Failure::UNWRITTEN);
 }
 
-/// The severity of a violation. That decides which tests it fails.
+/// The severity of a violation, which decides which tests it fails.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Severity {
-    /// The service or a client could see it. It fails every test.
+    /// An observable failure, which the service or a client could see. It fails every test.
     Harm,
     /// The run missed a time or cost limit that its test states. This is harm too, but an
     /// overloaded machine can excuse it.
@@ -138,8 +142,8 @@ pub enum Severity {
     Letter,
 }
 
-/// Declares kinds of violation. No other list sorts them, and only `+`, `(amount)`, `family`, `moves`,
-/// `lab_only` and `hint` are optional:
+/// Declares kinds of violation. All properties of a kind are in its declaration, and no other list
+/// classifies it. Only `+`, `(amount)`, `family`, `moves`, `lab_only` and `hint` are optional:
 ///
 /// ```text
 /// NAME: Harm | Limit | Hazard of [RULES] | Letter  + cost | unsaved | own_limit  (amount),
@@ -223,14 +227,14 @@ impl Breach {
         lab_record::FailureKind::Violation(self.name().to_owned())
     }
 
-    /// Whether nothing can excuse the violation: it depends on the submission's actions, not on their
-    /// time.
+    /// Whether this is a safety violation. Overload cannot excuse one, because it depends on the
+    /// submission's actions and not on their timing.
     pub fn is_safety(self) -> bool {
         self.severity != Severity::Limit
     }
 
-    /// Whether the checkers still know the state of the servers after this violation. A missing save
-    /// changes nothing until a server restarts.
+    /// Whether the checkers' knowledge of the servers is still valid after this violation. A
+    /// missing save changes nothing until a server restarts.
     #[doc(hidden)]
     pub fn keeps_facts(self) -> bool {
         self.severity == Severity::Letter || self.is_missing_save

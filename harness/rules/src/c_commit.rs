@@ -1,7 +1,7 @@
-//! Rules C1 to C7: committing and applying entries.
+//! Rules C1, C2, C3, C4, C5, C6 and C7: committing and applying entries.
 //!
-//! `applied` checks the order of applied entries, and `standstill` judges an agreement that does not
-//! come.
+//! `applied` checks the order of applied entries, and `standstill` chooses the violation when the
+//! cluster does not agree in time.
 
 use lab_messages::EntryId;
 
@@ -88,7 +88,7 @@ impl Observations {
     /// Checks C1 and C2 when leader `server` of `term` sends commit index `index`: a majority must
     /// hold everything up to there, and an entry of the leader's own term, unless every server
     /// holds them. Paper §5.4.2. If the messages show what the leader counted wrongly, the report
-    /// names C6, E12 or R1 first. `what` are the words before the index.
+    /// names C6, E12 or R1 first. `what` is the text before the index in the failure message.
     pub(crate) fn check_commit_index(
         &mut self,
         server: usize,
@@ -182,8 +182,8 @@ impl Observations {
         ))
     }
 
-    /// Checks C7 when `start` of `server` has returned this place for a command. The entry may have
-    /// been sent before `start` returned.
+    /// Checks C7 when `start` of `server` has returned `place`, an index and a term, for a command.
+    /// The entry may have been sent before `start` returned.
     pub fn check_place(&self, server: usize, place: EntryId, command: &[u8]) -> Check {
         let entry = self.entries.get(place);
         let sent = entry.and_then(|entry| Some((entry, entry.plain()?)));

@@ -43,7 +43,8 @@ impl Observations {
         self.quorum().is_reached_by(self.committed.holders(server, term, index).len())
     }
 
-    /// `server` has applied a command that it never got for this index.
+    /// Chooses the violation when `server` has applied a command that it never received for this
+    /// index.
     pub(crate) fn applied_from_elsewhere(
         &self,
         server: usize,
@@ -79,7 +80,8 @@ impl Observations {
             .suspecting(follows_snapshot.then_some("N1"))
     }
 
-    /// `server` has applied an entry after `possible`, the highest commit index that it can know.
+    /// Chooses the violation when `server` has applied an entry after `possible`, the highest
+    /// commit index that it can know.
     pub(crate) fn applied_too_early(
         &self,
         server: usize,
@@ -111,14 +113,16 @@ impl Observations {
         } else if let KnownState { role: Some(Role::Leader), term, .. } = known.known_state() {
             let given = given().filter(|(_, successes)| *successes == known.successes);
             let (breach, why) = match given {
-                // It has not counted copies wrongly, because there was nothing to count.
+                // The leader cannot have miscounted replicas, because it had no acknowledgement to
+                // count.
                 Some(_) => {
                     let why = "it has received no acknowledgement since `start` got this command";
                     (Breach::APPLIED_UNCOMMITTED, why.to_owned())
                 }
                 None => self.why_uncommitted(server, term, index),
             };
-            // On its way to a wrongly committed entry of its own, it also applies the older ones.
+            // A leader that wrongly commits an entry of its own term applies the older entries
+            // first. So an old entry does not prove a violation of C1 here.
             let has_own_entry = self.entries.has_entry_of(term)
                 || known.started.last().is_some_and(|(_, successes)| *successes == known.successes);
             let is_unproven = breach == Breach::COMMIT_OF_OLD_TERM && has_own_entry;
@@ -144,8 +148,8 @@ impl Observations {
         .unproven_if(breach == Breach::COMMIT_UNACKNOWLEDGED)
     }
 
-    /// Checks R1 when leader `server` of `term` commits `index` with too few `holders`. Returns the
-    /// fact if a reply from an earlier term makes them a majority.
+    /// Checks R1 when leader `server` of `term` commits `index` with too few `holders`. If a late
+    /// reply from an earlier term completes the majority, returns a description of that reply.
     fn late_reply_counted(
         &self,
         server: usize,
@@ -162,8 +166,8 @@ impl Observations {
         })
     }
 
-    /// Narrows `violation` down if `who` has applied `index` out of order, after `last`. `is_first` says
-    /// that it had applied nothing in this incarnation.
+    /// Refines `violation` if `who` has applied `index` out of order, after `last`. `is_first` is
+    /// true if the server had applied nothing in this incarnation.
     pub fn why_out_of_order(
         &self,
         mut violation: Violation,
@@ -176,7 +180,8 @@ impl Observations {
             return violation;
         }
         let known = &self.servers[who.server];
-        // Old commit indexes arrive all the time, so a snapshot at this very place explains more.
+        // Old commit indexes arrive all the time, so a snapshot at exactly this index is the better
+        // explanation.
         let is_at_snapshot =
             [last, index.saturating_sub(1)].iter().any(|it| known.snapshots_sent.contains(it));
         let breach = if !is_at_snapshot && let Some(commit) = known.commit.moved_back(last, index) {

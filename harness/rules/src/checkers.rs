@@ -1,4 +1,4 @@
-//! Attaches the checks to a cluster. All events of the cluster come in here.
+//! Attaches the checks to a cluster. Every event of the cluster enters through `Checkers`.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -36,20 +36,23 @@ struct WatchedCluster {
     handed_in: Vec<bool>,
     /// Whether checking has ended. The text of a later failure still needs the observations.
     is_closed: bool,
-    /// Whether further latent violations may be mere consequences of an earlier one, or of misread
-    /// indexes. Then only harm is reported.
+    /// Whether the observations are unreliable, after a latent violation or because indexes may be
+    /// misread. Further latent violations may be mere consequences of that, so only harm is
+    /// reported.
     is_spoilt: bool,
-    /// The servers that have missed a save, each with the number of saves up to which it is missing.
+    /// The servers that have missed a save, each with its number of saves at that time. A restart
+    /// before a further save loses state.
     unsaved: BTreeMap<usize, u64>,
     has_lost_state: bool,
-    /// The latent violation that has spoilt the observations, and how often it has come since.
+    /// The latent violation that has made the observations unreliable, and how often it has
+    /// recurred.
     repeats: Option<(Breach, u32)>,
 }
 
 impl Checkers {
-    /// All checks of a new group. They see only the messages between its
-    /// servers, and those that the scenario sends to them. Violations
-    /// go to `report`. Each server must be announced with [`Checkers::begin_incarnation`].
+    /// Makes the checks for a new group. They see only the messages between its servers, and those
+    /// that the scenario sends to them. Violations go to `report`. Each server must be announced
+    /// with [`Checkers::begin_incarnation`].
     pub fn new(
         members: &Members,
         snapshots: SnapshotSource,
@@ -71,14 +74,15 @@ impl Checkers {
         Self { shared: Arc::new(Shared { cluster, report: Box::new(report) }) }
     }
 
-    /// A message of any group has reached a stage.
+    /// Checks a message that has reached a stage of its delivery. The message may belong to any
+    /// group.
     pub fn see(&self, transit: &Transit<'_>) {
         self.watch(|cluster| cluster.see(transit));
     }
 
-    /// `server` starts on `machine`, with the saved state in `persister`. Its earlier incarnation is over.
-    /// The server must use the returned persister. `on_change` sees each save that changes something,
-    /// with the new Raft state and snapshot.
+    /// Records that `server` starts on `machine`, with the saved state in `persister`. This ends
+    /// its earlier incarnation. The server must use the returned persister. `on_change` sees each
+    /// save that changes something, with the new Raft state and snapshot.
     pub fn begin_incarnation(
         &self,
         server: usize,
@@ -108,7 +112,8 @@ impl Checkers {
         }))
     }
 
-    /// The voters of this group can change. Turns off the checks that count a majority of all servers.
+    /// Declares that the voters of this group can change. Turns off the checks that count a
+    /// majority of all servers.
     pub fn let_voters_change(&self) {
         self.shared.cluster.lock().observations.has_fixed_voters = false;
     }
@@ -159,7 +164,7 @@ impl Checkers {
         completion.wait(Operation::Host, Place::caller())
     }
 
-    /// The scenario is about to call `kill` of `server`.
+    /// Records that the scenario is about to call `kill` of `server`.
     pub fn kills(&self, server: usize) {
         self.shared.cluster.lock().observations.servers[server].is_killed = true;
     }
@@ -174,7 +179,7 @@ impl Checkers {
         self.look_up(|it| (it.present(server), it.servers[server].terms.returned_min(now())))
     }
 
-    /// The service of `server` is about to give a snapshot to its Raft.
+    /// Records that the service of `server` is about to give a snapshot to its Raft.
     pub fn snapshot_made(&self, server: usize, index: u64, data: &[u8]) {
         self.watch(|cluster| {
             cluster.handed_in[server] = true;
@@ -209,7 +214,8 @@ impl Checkers {
 }
 
 impl WatchedCluster {
-    /// Whether the observations can be trusted enough to report this violation.
+    /// Decides whether to report this violation, and notes whether it makes the observations
+    /// unreliable.
     fn admit(&mut self, violation: &Violation) -> bool {
         let breach = violation.breach;
         if self.is_closed || self.observations.coverage.is_misleading() {
@@ -230,7 +236,7 @@ impl WatchedCluster {
             && breach.severity == Severity::Hazard
             && let Some(server) = violation.act.as_deref().and_then(|act| act.server())
         {
-            // No later save brings a lost snapshot back.
+            // A later save makes up for a missed one, but cannot bring a lost snapshot back.
             let saves = self.observations.servers[server].saved.count;
             let is_lasting = breach == Breach::SNAPSHOT_LOST;
             self.unsaved.insert(server, if is_lasting { u64::MAX } else { saves });
@@ -300,7 +306,8 @@ impl WatchedCluster {
                 return check;
             }
             (Stage::ReplyDelivered, ..) => known.delivered(number),
-            // This does not mean that the caller has its answer: the first reply may still arrive.
+            // The call is not over when a duplicate's reply is dropped: the original reply may
+            // still arrive.
             (Stage::ReplyDropped(Cause::Duplicate), ..) => known.settle(number),
             (Stage::RequestDropped(_) | Stage::ReplyDropped(_), ..) => known.over(number),
             _ => {}
@@ -314,7 +321,7 @@ type OnChange = dyn Fn(SaveChange, &[u8], &[u8]) + Send + Sync;
 struct Saves {
     checkers: Checkers,
     server: usize,
-    /// The change of the present save. Its bytes come afterwards.
+    /// What the current save has changed. `changed` stores it here, until `saved` brings the bytes.
     change: Mutex<Option<SaveChange>>,
     on_change: Box<OnChange>,
 }

@@ -41,7 +41,7 @@ breaches! {
 pub struct Holders(BTreeMap<String, (usize, Duration)>);
 
 impl Holders {
-    /// Checks D1: `acquire` of `client` has returned.
+    /// Checks D1 when `acquire` of `client` has returned.
     pub fn acquired(&mut self, name: &str, client: usize, now: Duration) -> Check {
         let Some((holder, since)) = self.0.insert(name.to_owned(), (client, now)) else {
             return Ok(());
@@ -61,7 +61,7 @@ impl Holders {
         .recalling([moment]))
     }
 
-    /// The holder is about to call `release`.
+    /// Records that the holder is about to call `release`.
     pub fn releases(&mut self, name: &str) {
         self.0.remove(name);
     }

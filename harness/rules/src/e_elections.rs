@@ -1,4 +1,4 @@
-//! Rules E1 to E12: terms, votes and leaders.
+//! Rules E1, E2, E3, E4, E5, E6, E7, E8, E9, E10, E11 and E12: terms, votes and leaders.
 
 use lab_messages::EntryId;
 
@@ -87,7 +87,8 @@ breaches! {
         "a server acts in an earlier term than it has seen";
     TERM_NOT_ADOPTED: Letter, suggests ["E3", "E10"], follows Actor,
         "a server answers a request of a later term with its old term";
-    // A follower that is still in the old term would accept those entries, also in MIT's tests.
+    // Not `lab_only`: even in MIT's tests, a follower that is still in the old term would accept
+    // those entries.
     DEPOSED_LEADER_SPEAKS: Letter of ["E3", "E10"], suggests ["E3", "E10", "R2"], follows Actor,
         "a replaced leader sends another log in its old term", lab_only(no),
         hint "step down for a later term; build each request, with a copy of its entries, while \
@@ -133,7 +134,8 @@ breaches! {
 
 impl Observations {
     /// Checks E10 and P1 when `server` shows `term`. `known` is the lowest term that it may show
-    /// here, because it had shown that one before.
+    /// here, because it had shown that term before. `how` names the message or answer that has the
+    /// term.
     pub(crate) fn check_term(&self, server: usize, term: u64, known: u64, how: &str) -> Check {
         if known <= term {
             return Ok(());
@@ -194,11 +196,12 @@ impl Observations {
             call.arrival.log_end.last().filter(|it| known.log_end.last_leader <= it.leader_term);
         let Some(held) = held.filter(|held| last.is_behind(held.entry)) else { return Ok(()) };
         let has_crashed = held.incarnation != known.incarnation;
-        // A server that compares logs has refused a candidate like this one, unless its own log is
-        // not what it should be.
+        // If the server has refused such a candidate before, it does compare logs. Then its own log
+        // is probably not what it should be.
         let is_worse = last.index < held.entry.index && last.term < held.entry.term;
         let compares_logs = is_worse && known.has_refused_older_log;
-        // Entries of an earlier leader that it should have removed. With them, the vote is right.
+        // The voter may still have entries of an earlier leader that it should have removed. With
+        // those in its log, the vote is right.
         let tail = if is_worse { self.entries.tail(held.entry.index, voter) } else { None };
         let tail = tail.filter(|tail| !last.is_behind(*tail));
         let breach = if has_crashed {
@@ -210,7 +213,8 @@ impl Observations {
         };
         let tail = tail
             .map_or(String::new(), |tail| format!("\nserver {voter} had received {tail} before"));
-        // The voter has probably lost its state in the same way.
+        // If the candidate has forgotten its term in a crash, the voter has probably lost its state
+        // in the same way.
         let has_forgotten = has_crashed && self.servers[*from].stood_again == Some(*term);
         let forgotten = if has_forgotten {
             format!("\nserver {from} had been in term {term} before it crashed, too")
@@ -264,8 +268,8 @@ impl Observations {
         Err(self.explain_kept_entries(violation, server, held.entry, last))
     }
 
-    /// Checks E5, E7 and P2 when `who` acts as the leader of `term` or claims to be it. `how` says
-    /// what it did.
+    /// Checks E5, E7 and P2 when `who` acts as the leader of `term` or claims to be it. `how`
+    /// describes that action.
     pub(crate) fn check_leader(
         &mut self,
         term: u64,

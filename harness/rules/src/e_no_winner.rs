@@ -5,7 +5,8 @@ use std::time::Duration;
 use crate::{Breach, Observations, seconds, servers};
 
 impl Observations {
-    /// The violation if nobody has led from `begin` to `end`, and the fact that shows it.
+    /// Chooses the violation when no server has led from `begin` to `end`. Also returns the fact
+    /// that shows it.
     pub fn why_no_leader(
         &self,
         begin: Duration,
@@ -23,7 +24,7 @@ impl Observations {
     /// The reason why the last elections had no winner, with the fact that shows it. `None` if the
     /// votes do not show a reason.
     pub(crate) fn why_nobody_won(&self) -> Option<(Breach, String)> {
-        /// A single election can fail by chance.
+        /// How many elections must have failed. A single one can fail by chance.
         const ELECTIONS: usize = 3;
         let elections: Vec<_> = self.elections.last().take(ELECTIONS).collect();
         if elections.len() < ELECTIONS {
@@ -58,8 +59,8 @@ impl Observations {
         Some((Breach::VOTES_KEPT, fact))
     }
 
-    /// The violation if all servers let at least half of the time from `begin` to `end` pass before one
-    /// of them started an election. `None` if none did.
+    /// The violation if the first election after `begin` started only in the second half of the
+    /// time until `end`. `None` if it started earlier, or if no election started.
     pub(crate) fn late_candidacy(
         &self,
         begin: Duration,
@@ -75,7 +76,8 @@ impl Observations {
         is_late.then_some((Breach::NOBODY_STANDS, fact))
     }
 
-    /// The last candidate that began a new term, in words. `None` if nobody has asked for a vote.
+    /// Describes the last candidate that began a new term. `None` if no vote request has reached a
+    /// server.
     fn last_candidacy(&self) -> Option<String> {
         let (term, election) = self.elections.last().next()?;
         let stood = |server: usize| Some((election.votes.get(&server)?.at, server));

@@ -1,4 +1,4 @@
-//! Checks that a server has one vote in each term.
+//! Checks that a server votes at most once in each term.
 
 use crate::observations::{Observations, ServerIncarnation, Vote};
 use crate::{Breach, Check, Moment, Severity, Violation, before_crash, seconds};
@@ -29,22 +29,24 @@ impl Observations {
                 format!("server {candidate}")
             }
         };
-        // A server that remembers a term campaigns in a later one.
+        // A server that had remembered this term would have started its election in a later one.
         let has_forgotten_term = has_crashed && candidate == server;
-        // A thread that reads the term late asks in the name of a follower, which counts no votes. A save
-        // since the first vote proves no second one, because it may belong to the server's next term.
+        // The vote request may be a stray one: a thread that reads the term late asks in the name
+        // of a follower, which counts no votes. A save since the first vote does not prove a second
+        // vote, because it may belong to the server's next term.
         let may_be_stray = if candidate == server {
             !has_crashed
         } else {
             first.candidate == server && first.is_term_of_others
         };
-        // A second leader needs a vote from the winner's majority, and this server is not in it.
+        // The second vote is harmless if the term was won without this server: a second leader
+        // would need a vote from the winner's majority.
         let knows_of_defeat =
             has_heard_leader && self.elections.has_won_without(term, server, first.candidate);
         let (breach, why) = if knows_of_defeat && !has_forgotten_term {
             (Breach::SPARE_VOTE, "")
         } else if may_be_stray && self.elections.leader(term) != Some(server) {
-            // If it does count its own vote, the check of E7 finds that.
+            // If the server does count its own vote, the check of E7 finds that.
             self.elections.withdraw_own_vote(
                 term,
                 server,
@@ -59,7 +61,8 @@ impl Observations {
         } else {
             (Breach::TWO_VOTES, "")
         };
-        // A stray request shows no vote of its sender, so the words claim none.
+        // A stray request does not show that its sender voted for itself, so the message does not
+        // claim that.
         if breach.severity == Severity::Letter && may_be_stray {
             let other = if candidate == server { first.candidate } else { candidate };
             let expected = format!(

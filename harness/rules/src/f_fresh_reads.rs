@@ -1,4 +1,4 @@
-//! Rules F1 to F3: reads that do not go through the log.
+//! Rules F1, F2 and F3: reads that do not go through the log (ReadIndex).
 
 use std::time::Duration;
 
@@ -41,7 +41,8 @@ pub struct OpenRead {
     pub server: usize,
     /// The time of the call.
     pub called: Duration,
-    /// The index of the last command that was applied before it, and the server that did so first.
+    /// The index of the last command that was applied before the call, and the server that applied
+    /// it first.
     pub newest: Option<(u64, usize)>,
 }
 

@@ -113,7 +113,7 @@ impl fmt::Display for Change {
     }
 }
 
-/// A violation, with the expected and the seen fact.
+/// A kind of violation, with the expected fact and the observed one.
 type Flaw = (Breach, String, String);
 
 fn flaw_of_move(moved: usize, group: GroupId, before: &Config, after: &Config) -> Option<Flaw> {
@@ -140,7 +140,8 @@ fn wrong_owner(config: &Config) -> Option<Flaw> {
     };
     let shard = config.shards.iter().position(|owner| !is_owner(owner))?;
     let seen = format!("shard {shard} has the owner {}", config.shards[shard]);
-    // Without groups, a clerk finds no server for a shard, whatever its owner is.
+    // Without groups, a wrong owner is only a deviation: a clerk finds no server for the shard
+    // anyway.
     Some(if config.groups.is_empty() {
         (Breach::OWNER_WITHOUT_GROUPS, "the owner 0 for each shard".to_owned(), seen)
     } else {
@@ -178,7 +179,7 @@ fn fewest_moves(before: &Config, groups: &Groups) -> usize {
     SHARD_COUNT - within_share - beyond_share
 }
 
-/// A configuration for a message, without the names of its servers.
+/// Describes a configuration for a failure message, without the names of its servers.
 pub(crate) fn describe_config(config: &Config) -> String {
     let Config { number, shards, .. } = config;
     let groups = Vec::from_iter(config.groups.keys());

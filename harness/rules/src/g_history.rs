@@ -11,7 +11,8 @@ use labapi::Config;
 use crate::g_controller::{Change, describe_config};
 use crate::{Act, Breach, Check, Violation, seconds};
 
-/// The requests of all clients to the controller. Its moments count calls and returns.
+/// The requests of all clients to the controller. Its time is logical: a *moment* is a counter that
+/// grows with each call and return.
 #[derive(Default)]
 pub struct ConfigHistory {
     changes: Vec<ChangeCall>,
@@ -31,7 +32,8 @@ struct ChangeCall {
 }
 
 impl ChangeCall {
-    /// The trail then follows this change, and not the query that has shown its result.
+    /// Attributes `violation` to this change, so that the trail follows the change and not the
+    /// query that has shown its result.
     fn blame(&self, violation: Violation) -> Violation {
         match self.answer {
             Some(answer) => violation.by(answer),
@@ -49,7 +51,7 @@ struct QueryCall {
 }
 
 impl ConfigHistory {
-    /// The next moment. A query takes one before it begins.
+    /// Advances the logical clock, and returns the new moment. Call it before a query begins.
     pub fn next_moment(&mut self) -> u64 {
         self.moment += 1;
         self.moment
@@ -60,14 +62,14 @@ impl ConfigHistory {
         self.changes.len() + self.queries.len()
     }
 
-    /// Adds a change before it begins, and returns its place.
+    /// Adds a change before it begins, and returns its index for `end_change`.
     pub fn begin_change(&mut self, change: Change) -> usize {
         let called = self.next_moment();
         self.changes.push(ChangeCall { change, called, returned: u64::MAX, answer: None });
         self.changes.len() - 1
     }
 
-    /// The change at this place has returned.
+    /// Records that the change with this index has returned.
     pub fn end_change(&mut self, place: usize, answer: Act) {
         self.changes[place].returned = self.next_moment();
         self.changes[place].answer = Some(answer);
@@ -110,7 +112,7 @@ impl ConfigHistory {
         let begun = self.changes.len() as u64;
         if begun < query.number {
             let expected = format!("no configuration after number {begun}, one for each change");
-            // The answer may only repeat the number of the query.
+            // The answer may just echo the number in the query, which would break G3 instead.
             let cause = (asked == Some(query.number)).then_some("G3");
             return Err(
                 Violation::new(Breach::EXTRA_CONFIG, expected, seen).likely_caused_by(cause)
@@ -144,7 +146,8 @@ impl ConfigHistory {
             )];
         }
         let search = |allows_flaws| Search::run(self, &configs, allows_flaws);
-        // Concurrent moves also fit in a wrong order, if each may change other shards.
+        // Search for flawless moves first. If a move may change other shards, concurrent moves also
+        // fit in a wrong order.
         let order = search(false).or_else(|_| search(true));
         let is_explained = order.is_ok();
         let (Ok(order) | Err(order)) = &order;
@@ -204,7 +207,8 @@ struct Search<'a> {
 }
 
 impl<'a> Search<'a> {
-    /// An order that explains all configurations, or else the one that explains most.
+    /// Returns an order that explains all configurations, or else, as the error, the order that
+    /// explains the most.
     fn run(
         history: &'a ConfigHistory,
         configs: &'a [&'a Config],

@@ -1,4 +1,4 @@
-//! The rules and the violations of all letters together.
+//! Collects the rules and the kinds of violation from the files of all rule letters.
 
 use std::sync::LazyLock;
 
@@ -48,7 +48,7 @@ impl Breach {
         Self::all().find(|it| it.name() == name)
     }
 
-    /// All ways to break a rule.
+    /// All kinds of violation.
     pub fn all() -> impl Iterator<Item = Self> {
         LETTERS.iter().flat_map(|(_, breaches)| *breaches).chain(crate::breach::BREACHES).copied()
     }

@@ -1,4 +1,4 @@
-//! Rules J1 to J7: changes of the voters.
+//! Rules J1, J2, J3, J4, J5, J6 and J7: membership changes, which change the set of voters.
 //!
 //! Messages do not show which voters a server counts. So these checks use only the answers of `voters_at`,
 //! and the scenarios of part 5C probe the real quorums with partitions.
@@ -73,7 +73,7 @@ pub struct VotersAnswer {
     pub index: u64,
     /// The answer itself.
     pub voters: Voters,
-    /// Its time.
+    /// The time of the answer.
     pub at: Duration,
 }
 
@@ -86,14 +86,15 @@ pub struct VoterHistory {
     steps: Vec<VotersAnswer>,
     /// The server that answered first for each index, from 1.
     witnesses: Vec<usize>,
-    /// The last settled target configuration, and all that servers have got since.
+    /// The last target configuration that has settled, and all targets that servers have been given
+    /// since.
     targets: BTreeSet<ServerSet>,
     /// The answer that has broken a rule.
     wrong_answer: Option<VotersAnswer>,
 }
 
 impl VoterHistory {
-    /// A cluster that has applied nothing yet.
+    /// The history of a cluster that has applied nothing yet.
     pub fn new(server_count: usize, initial_voters: ServerSet) -> Self {
         let (steps, witnesses, targets, wrong_answer) = Default::default();
         Self {
@@ -132,12 +133,12 @@ impl VoterHistory {
         !self.witnesses.is_empty()
     }
 
-    /// A server is about to get `target`.
+    /// Records that a server is about to get `target`.
     pub fn add_target(&mut self, target: &ServerSet) {
         self.targets.insert(target.clone());
     }
 
-    /// `target` has replaced all earlier ones for good.
+    /// Records that `target` has replaced all earlier targets for good.
     pub fn settle(&mut self, target: &ServerSet) {
         self.targets = BTreeSet::from([target.clone()]);
     }
@@ -212,7 +213,8 @@ impl VoterHistory {
         Err(Violation::new(breach, expected, seen))
     }
 
-    /// `answer` contradicts an earlier one. If the logs have forked, the other branch's next change shows how.
+    /// The violation when `answer` contradicts an earlier answer. If the logs have forked, the next
+    /// change on the other branch may show how: its quorums do not intersect those of `answer`.
     fn conflict(&self, answer: &VotersAnswer) -> Violation {
         let index = answer.index;
         let known = self.at(answer.index);

@@ -1,6 +1,7 @@
-//! The K rules: the service. The checks compare the answers of clients with what they wrote.
+//! The K rules, which are about the key/value service. The checks compare the answers that clients
+//! get with what they wrote.
 //!
-//! Each test also checks at its end that its whole history is linearizable (`linearizability`).
+//! At its end, each test also checks that its whole history is linearizable, with `lab_history`.
 
 use std::collections::BTreeSet;
 use std::time::Duration;
@@ -151,13 +152,13 @@ pub fn check_appends(value: &str, me: u32, count: u32, why: WhyMissing<'_>) -> C
         )
         .about_write(&appended));
     }
-    // If there are more, some are there again.
+    // If the value has more than `count` appends of this client, some are probably duplicates.
     let is_all = value.matches(&format!("x {me} ")).count() == count as usize;
     if is_all { Ok(()) } else { check_applied_once(value) }
 }
 
-/// Checks K2 and K7 at the time `now`: no operation may take longer than any operation needs in a
-/// cluster that sometimes has a majority.
+/// Checks K2 and K7 at the time `now`: no operation may have waited for more than 20 s. That is
+/// enough for any operation in a cluster that sometimes has a majority.
 pub fn check_none_hangs(operations: &[Operation], now: Duration) -> Check {
     const HANGS: Duration = Duration::from_secs(20);
     let waiting = operations.iter().filter(|it| it.returned.is_none() && it.call + HANGS < now);
@@ -178,8 +179,8 @@ pub fn check_none_hangs(operations: &[Operation], now: Duration) -> Check {
         .recalling([crate::Moment::Client(*client, *call)]))
 }
 
-/// Checks K10: `count` operations in a row took the time `all`, and the messages of each between client
-/// and server took `travel`.
+/// Checks K10: `count` operations in a row took the time `all`. Each of them spent `travel` in the
+/// network between client and server.
 pub fn check_speed(count: u32, all: Duration, travel: Duration) -> Check {
     const EACH_MAX: Duration = Duration::from_micros(33_333);
     let each = all / count;
@@ -193,17 +194,20 @@ pub fn check_speed(count: u32, all: Duration, travel: Duration) -> Check {
     Err(Violation::new(Breach::OPERATIONS_TOO_SLOW, expected, seen).within(all))
 }
 
-/// The violation if a client has read `first` and `later` instead of `expected`.
+/// Chooses the violation when a client has read `first` instead of `expected`, and `later` in a
+/// second read.
 pub fn breach_of_wrong_value(first: &str, later: &str, expected: &str) -> Breach {
     match later {
         _ if later == expected => Breach::STALE_READ,
-        // The map itself is wrong, so it was not changed in the order of the log.
+        // The value stays wrong, so the map itself is wrong: it was not changed in the order of the
+        // log.
         _ if later == first => Breach::STATE_DIFFERS,
         _ => Breach::WRONG_VALUE,
     }
 }
 
-/// The first write that `read` lacks or repeats. Without one, a put of `expected` is missing.
+/// The first write that `read` lacks or repeats. If there is none, a put is missing, and this
+/// returns `expected`.
 #[doc(hidden)]
 pub fn wrong_write<'a>(read: &'a str, expected: &'a str) -> &'a str {
     let differs = |text: &&str| {
@@ -214,7 +218,7 @@ pub fn wrong_write<'a>(read: &'a str, expected: &'a str) -> &'a str {
     markers(expected).chain(markers(read)).find(differs).unwrap_or(expected)
 }
 
-/// A value for a message. Shows only the part around `at` if the value is long.
+/// Quotes a value for a failure message. Shows only the part around `at` if the value is long.
 pub fn excerpt(value: &str, at: usize) -> String {
     const AROUND: usize = 32;
     let from = at.saturating_sub(AROUND);

@@ -1,16 +1,16 @@
-//! The symptom of a history that is not linearizable: what is wrong with the value that was read.
+//! Names the anomaly in a history that is not linearizable, such as a stale read or a lost append.
 
 use lab_history::{Action, Evidence, Operation};
 
 use crate::{Breach, Violation, counted};
 
-/// The expectation of each check of a history.
+/// The "expected" text of every linearizability violation.
 pub const ONE_ORDER: &str =
     "operations that take effect one after the other, each between its call and its answer";
 
 pub(crate) const NO_ORDER: &str = "there is no such order\n";
 
-/// The violation of the read that has no place in any order.
+/// The violation for the read that no linearization can explain.
 pub fn wrong_read(history: &[Operation], evidence: &Evidence) -> Violation {
     let found = |breach, fact: &str| Violation::new(breach, ONE_ORDER, format!("{fact}{evidence}"));
     let of_key: Vec<&Operation> =

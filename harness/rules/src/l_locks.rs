@@ -1,8 +1,8 @@
 //! Rules L1, L2, L3, L4, L5, L6 and L7: locks.
 //!
-//! The virtual clock finds deadlocks and waits under a lock, and `diagnosis` says which rule they break.
-//! A critical section that is too short shows as a violation of another rule, most often while
-//! `scenarios/part_2x_stalls.rs` stalls threads.
+//! The virtual clock finds deadlocks and waits under a lock, and `lab-diagnosis` names the rule
+//! that they break. A critical section that is too short shows as a violation of another rule, most
+//! often while `scenarios/part_2x_stalls.rs` stalls threads.
 
 use crate::breach::{Rule, breaches, r};
 

@@ -1,7 +1,7 @@
 //! The requirements that this lab adds to those of MIT's course.
 //!
-//! A test, a violation or a parameter declares the requirement that it brings in. No verdict or score
-//! depends on that. The runner for Go solutions lists such failures apart from the bugs.
+//! A test, a violation or a parameter declares which of these requirements it adds. No verdict or
+//! score depends on that. The runner for Go solutions lists such failures separately from bugs.
 
 use lab_record::FaultKind;
 
@@ -29,7 +29,7 @@ pub enum LabOnly {
 }
 
 impl LabOnly {
-    /// The requirement that this kind of fault brings in, if MIT's tests never have it.
+    /// The requirement that this kind of fault adds, if MIT's tests never inject it.
     pub fn of_fault(fault: FaultKind) -> Option<Self> {
         match fault {
             FaultKind::Duplicate => Some(Self::DuplicateRequests),
@@ -37,7 +37,7 @@ impl LabOnly {
         }
     }
 
-    /// Why a solution can miss it and still pass MIT's tests.
+    /// Explains why a solution can miss this requirement and still pass MIT's tests.
     pub fn reason(self) -> &'static str {
         match self {
             Self::SingleServer => "MIT's tests never run a cluster of one server",

@@ -1,18 +1,19 @@
 //! The rules, and the checkers that compare each step of a cluster with them: each message, save,
 //! answer and applied entry.
 //!
-//! Each letter has a file, such as `a_append_entries`: the texts and hints of its rules, the ways to
-//! break them, and its checks. The comment of each check names all its rules. Most checks use
-//! `observations`, which has everything that the harness can see, and also checks C1 when it counts
-//! acknowledgements. Others judge what a scenario has measured. If a scenario waits in vain, or gets
-//! a wrong answer to a request of its own, it names the violation itself. The table in `battery.rs`
-//! names the rules that each test is about.
+//! A rule has an ID such as A1, and each letter has a file, such as `a_append_entries`. That file
+//! has the texts and hints of the rules, their kinds of violation (`Breach`), and their checks. The
+//! comment of each check names all its rules. Most checks use `observations`, which holds
+//! everything that the harness can see, and also checks C1 when it counts acknowledgements. Other
+//! checks judge what a scenario has measured. If a scenario times out, or gets a wrong answer to a
+//! request of its own, it names the violation itself. The table in `tests/src/battery.rs` names the
+//! rules that each test is about.
 //!
 //! A check may only fail a submission for something that no correct Raft does. A correct Raft may
 //! send messages in any order and number, may save later or earlier, may use pre-votes, may refuse
 //! all votes while it hears from a leader, and may send snapshots in pieces. The checkers read
-//! messages by the field names of Figure 2 and Figure 13. A vote is a reply that grants it, in the
-//! term of the request.
+//! messages by the field names of Figure 2 and Figure 13. A server has voted when it sends a reply
+//! that grants the vote, and the vote belongs to the term of the request.
 //!
 //! A check chooses the violation. `lab-diagnosis` looks for the cause only after that, and the test
 //! decides whether the violation fails it or is a warning.

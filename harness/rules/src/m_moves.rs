@@ -1,7 +1,9 @@
-//! Rules M1 to M13: shards that move between groups.
+//! Rules M1, M2, M3, M4, M5, M6, M7, M8, M9, M10, M11, M12 and M13: shards that move between
+//! groups.
 //!
-//! The messages between groups have no fixed format, so the harness sees only the answers to clients,
-//! and how much servers save. A lost value fits several rules, and the test's own rules come first.
+//! The messages between groups have no fixed format, so the harness sees only the answers to
+//! clients, and how much servers save. A lost value fits several rules, so a report lists the
+//! test's own rules first.
 
 use crate::breach::{Rule, breaches, r};
 

@@ -1,17 +1,18 @@
-//! Tells harm from minor violations, and says what a minor one could lead to.
+//! Tells harm from minor violations, and describes what a minor violation could lead to.
 
 use lab_record::MinorKind;
 
 use crate::{Breach, Severity, Violation};
 
 impl Violation {
-    /// `None` for harm, and if the test could not judge.
+    /// The kind of minor failure that this violation is. `None` for harm, and if the test could not
+    /// judge.
     #[doc(hidden)]
     pub fn minor_kind(&self) -> Option<MinorKind> {
         if self.is_while_idle() { Some(MinorKind::Limit) } else { self.breach.minor_kind() }
     }
 
-    /// The possible consequence in another run, or with other peers.
+    /// Describes what the violation could lead to in another run, or with other peers.
     #[doc(hidden)]
     pub fn risk(&self) -> &'static str {
         if self.is_while_idle() {
@@ -33,7 +34,8 @@ impl Breach {
         }
     }
 
-    /// Whether a client could suffer from it: by a wrong answer, or by one that does not come in time.
+    /// Whether the violation could hurt a client, by a wrong answer or by one that does not come in
+    /// time.
     #[doc(hidden)]
     pub fn is_harm(self) -> bool {
         self.minor_kind().is_none() && !self.is_unreadable() && self != Self::NOT_REACHED

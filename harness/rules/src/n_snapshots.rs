@@ -1,5 +1,5 @@
-//! Rules N1 to N10: a snapshot belongs to one index, in messages and in the saved state, and a
-//! server never goes back to an older one.
+//! Rules N1, N2, N3, N4, N5, N6, N7, N8, N9 and N10: a snapshot belongs to one index, in messages
+//! and in the saved state, and a server never goes back to an older snapshot.
 
 use lab_messages::{EntryId, SnapshotArgs};
 
@@ -83,7 +83,7 @@ breaches! {
 }
 
 impl Observations {
-    /// Checks N2, N4 and N9 when `server` saves another snapshot than before.
+    /// Checks N2, N4 and N9 when `server` saves a different snapshot than before.
     pub(crate) fn check_saved_snapshot(&mut self, server: usize, snapshot: &[u8]) -> Check {
         let index = self.snapshots.indexes_of(snapshot).next();
         let known = &mut self.servers[server];
@@ -147,7 +147,7 @@ impl Observations {
         ))
     }
 
-    /// Checks N7 and P2 when `server` sends this as an entry of its log. If the entry has term 0,
+    /// Checks N7 and P2 when `server` names `sent` as an entry of its log. If the entry has term 0,
     /// the server has lost the term of the entry or of its snapshot.
     #[inline]
     pub(crate) fn check_term_known(&self, server: usize, sent: EntryId) -> Check {

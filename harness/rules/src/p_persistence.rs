@@ -1,4 +1,5 @@
-//! Rules P1 to P3: a server saves its state before others see it, and reads it back after a crash.
+//! Rules P1, P2 and P3: a server saves its state before others see it, and reads it back after a
+//! crash.
 //!
 //! The checks of logs and votes in `a_append_entries` and `e_elections` also find what a restarted
 //! server has forgotten.
@@ -31,7 +32,8 @@ breaches! {
         "a restarted server votes for a log that lacks entries which it has acknowledged";
     UNSAVED_VOTE: Hazard of ["P1"] + unsaved, proves ["P1"], follows Actor,
         "a server grants a vote that it has not saved";
-    // It has won that term. If it has lost entries in the crash, other checks find that.
+    // This is only a deviation, because the server has won that term. If it has lost entries in the
+    // crash, other checks find that.
     LEADS_AFTER_RESTART: Letter of ["P2"], proves ["P2"], follows Actor,
         "a restarted server acts as a leader without an election",
         hint "always start as a follower, whatever the role was before the crash";
@@ -47,7 +49,8 @@ breaches! {
         "a server names a wrong term for an entry";
     UNSAVED_ENTRIES: Hazard of ["P1"] + unsaved, suggests ["P1", "A2"], follows Actor,
         "a follower acknowledges entries that it has not saved";
-    // A snapshot covers only committed entries, so no commit and no vote depends on this copy.
+    // This is only a deviation: a snapshot covers only committed entries, so no commit and no vote
+    // depends on this copy.
     UNSAVED_SNAPSHOT: Letter + unsaved, suggests ["P1", "N2"], follows Actor,
         "a follower acknowledges a snapshot that it has not saved";
     OTHER_HISTORY_SAVED: Letter of ["N5", "P1"], suggests ["P1", "N5", "N2", "A1"], follows Actor,
@@ -99,7 +102,8 @@ impl Observations {
         if voter == candidate || has_won || before.is_none_or(|before| before < saves) {
             return Ok(());
         }
-        // A server that keeps its old vote in a new term has saved this one together with the term.
+        // A server that keeps its old vote in a new term has already saved this vote, together with
+        // the term.
         if term <= call.arrival.met_term
             && self.elections.vote_before(term, voter) == Some(candidate)
         {
@@ -122,7 +126,8 @@ impl Observations {
             return Ok(());
         }
         let last = call.confirmed_entry().unwrap_or_default();
-        // A server that saves other entries, but not those that replace old ones, did not take them.
+        // A server that does save, but not for entries that replace old ones, has probably kept the
+        // old entries.
         let old = if 0 < saves { self.entries.other_than(last, server) } else { None };
         let breach = if old.is_some() { Breach::CONFLICT_KEPT } else { Breach::UNSAVED_ENTRIES };
         let old = old.map_or(String::new(), |old| {
@@ -148,7 +153,8 @@ impl Observations {
         let saved = self.servers[server].saved;
         let is_saved = call.arrival.saves.is_none_or(|before| match self.snapshots.source {
             SnapshotSource::Battery => before.snapshot_count < saved.snapshot_count,
-            // After mere reads, the snapshot of a service may have the same bytes as its last one.
+            // If the log had only reads since, a service's new snapshot may have the same bytes as
+            // its last one. So any save counts.
             SnapshotSource::Submission => before.count < saved.count,
         });
         let last = call.confirmed_entry().unwrap_or_default();

@@ -1,5 +1,5 @@
-//! Rules Q1 to Q4: pre-votes, and a leader that stays as long as it has a majority. Only the scenarios of
-//! lab 5 check them.
+//! Rules Q1, Q2, Q3 and Q4: pre-votes, and a leader that stays as long as it has a majority. Only
+//! the scenarios of lab 5 check them.
 
 use crate::breach::{Rule, breaches, r};
 

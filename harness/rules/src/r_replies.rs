@@ -31,8 +31,8 @@ breaches! {
         hint "between heartbeats, send only for new entries, or if a refusal has lowered next index";
 }
 
-/// Checks R3: `count` requests have reached the `servers` while they agreed on this many `commands`.
-/// Each server may get one for each command, and three heartbeats.
+/// Checks R3: `count` requests have reached the `servers` while they agreed on this many
+/// `commands`. Each server may get one request for each command, and three heartbeats.
 pub fn check_no_tight_loop(commands: u64, servers: u64, count: u64, what: &str) -> Check {
     check_at_most((commands + 3) * servers, count, Breach::TOO_MANY_RPCS, what)
 }

@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-/// Figure 4 of the paper.
+/// The role of a server, as in Figure 4 of the paper.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[allow(missing_docs, reason = "the paper explains these names")]
 pub enum Role {

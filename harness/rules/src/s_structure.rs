@@ -1,7 +1,7 @@
 //! Rules S1, S2, S3, S4 and S5: the threads of a server.
 //!
-//! The harness sees only the effects of S1, S2 and S4: a late election, a late apply, a wrong
-//! commit. So the checks of these name them as alternatives.
+//! The harness sees only the effects of breaking S1, S2 and S4: a late election, a late apply, a
+//! wrong commit. So the checks for those effects name these rules as alternatives.
 
 use std::time::Duration;
 
@@ -50,7 +50,8 @@ pub fn check_undisturbed(leader: usize, silent: usize, disturbed: Option<u64>) -
     ))
 }
 
-/// Checks S5: `server` has these `live` threads of its own, `limit` after `kill`.
+/// Checks S5: `live` has the threads of `server` that still run `limit` after `kill`, and must be
+/// empty.
 pub fn check_threads_ended(server: usize, live: &[ThreadReport], limit: Duration) -> Check {
     const NAMED_MAX: usize = 6;
     if live.is_empty() {

@@ -11,9 +11,9 @@ use crate::{Act, Breach, Violation, counted, seconds, servers, shown};
 
 /// A cluster that has missed the limit for an agreement.
 pub struct Standstill<'a> {
-    /// Its messages and saves.
+    /// The observed messages and saves.
     pub known: &'a Observations,
-    /// Its applied entries.
+    /// The entries that the servers have applied.
     pub applied: &'a AppliedLog,
     /// The servers that are up.
     pub up: Vec<usize>,
@@ -24,7 +24,8 @@ pub struct Standstill<'a> {
 }
 
 impl Standstill<'_> {
-    /// Fewer than `expected` servers have applied `command`, which these leaders have `accepted`.
+    /// Chooses the violation when fewer than `expected` servers have applied `command`. `accepted`
+    /// has the leaders that accepted the command.
     pub fn no_agreement(
         &self,
         command: &Command,
@@ -43,7 +44,7 @@ impl Standstill<'_> {
         let committed = self.applied.committed(started.index);
         let Started { index, term } = *started;
         let put = format!("server {leader} put it at index {index} in term {term}");
-        // The index may be off by one. Then the command is next to its place.
+        // `start` may have returned an index that is off by one, so look at the neighbours too.
         let neighbours = [started.index.wrapping_sub(1), started.index + 1];
         let misplaced = neighbours.into_iter().find(|index| {
             self.applied.committed(*index).command.as_ref() == Some(command)
@@ -174,7 +175,7 @@ impl Standstill<'_> {
 
     /// The violation and the fact if a connected server always refuses the entries after some index.
     fn refusing(&self) -> Option<(Breach, String)> {
-        /// After so many tries, a leader should have found the index at which the logs differ.
+        /// After this many refusals, a leader should have found the index at which the logs differ.
         const TIMES: u32 = 8;
         let refuses = |server: &usize| TIMES <= self.known.known_state(*server).refusals.count;
         let server = self.connected.iter().copied().find(refuses)?;
@@ -204,7 +205,7 @@ impl Standstill<'_> {
         terms.max_by_key(|(_, term)| *term).filter(|(_, later)| term < *later)
     }
 
-    /// The last applied index of each server, in words.
+    /// Describes the last applied index of each server.
     pub fn positions(&self) -> String {
         let each = (0..self.known.servers.len()).map(|server| {
             let standing = match (self.up.contains(&server), self.connected.contains(&server)) {

@@ -1,4 +1,4 @@
-//! Rules T1 and T2: a leader hands over to a successor. Only the scenarios of lab 5 check them.
+//! Rules T1 and T2: leadership transfer. Only the scenarios of lab 5 check them.
 
 use crate::breach::{Rule, breaches, r};
 

@@ -84,7 +84,7 @@ fn needless_maybe(breach: Breach, put: &Operation, why: &str) -> Violation {
     .recalling([Moment::Client(client, put.call)])
 }
 
-/// Checks V1, V2, V3 and V5: one order explains all answers.
+/// Checks V1, V2, V3 and V5: the history must be linearizable.
 pub fn check_linearizable(operations: &[Operation]) -> Result<(), Box<(Violation, Evidence)>> {
     let Err(misfit) = check(operations) else { return Ok(()) };
     let violation = Violation::new(
@@ -98,8 +98,9 @@ pub fn check_linearizable(operations: &[Operation]) -> Result<(), Box<(Violation
     Err(Box::new((violation.likely_caused_by(is_clerk.then_some("V5")), misfit.evidence)))
 }
 
-/// Checks V6 in a linearizable history. If a put took effect and no reply was lost, the clerk has
-/// heard of it. That does no harm: a caller must cope with `Maybe` after any retry.
+/// Checks V6 in a linearizable history: if a put took effect and no reply was lost, the clerk knew
+/// the outcome, and should not return `Maybe`. Such a `Maybe` does no harm, because a caller must
+/// cope with one after any retry.
 pub fn check_successes_reported(operations: &[Operation]) -> Check {
     let heard_all =
         |put: &Operation| !put.has_missed_reply && put.outcome() == Some(PutOutcome::Maybe);
@@ -131,7 +132,8 @@ fn changed(
 
 /// Checks V7: the heap has grown by `growth_bytes` while `clerk_count` clerks came and went.
 pub fn check_memory(clerk_count: usize, growth_bytes: usize) -> Check {
-    /// Less than the smallest ID that keeps clerks apart, with its place in a collection.
+    /// The allowed growth for each clerk. It is less than the smallest unique clerk ID needs in a
+    /// collection.
     const EACH_BYTES_MAX: usize = 4;
     if growth_bytes <= EACH_BYTES_MAX * clerk_count {
         return Ok(());

@@ -21,12 +21,13 @@ pub struct Violation {
     pub seen: String,
     /// The time limit that the submission missed. `None` if the violation does not depend on one.
     pub limit: Option<Duration>,
-    /// This run points to this rule. The report names it second, after the main rule of the violation.
+    /// A rule that this run points to. The report names it second, after the main rule of the
+    /// violation.
     pub suspect: Option<&'static str>,
     /// The act that broke the rule. `None` if nobody is known to have done it.
     pub act: Option<Box<Act>>,
     report: Box<ForReport>,
-    /// The group whose servers it names by their numbers.
+    /// The group that the server numbers in this violation refer to.
     #[doc(hidden)]
     pub group: Option<Arc<Members>>,
 }
@@ -35,15 +36,15 @@ pub struct Violation {
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 struct ForReport {
     is_proof: bool,
-    /// Whether the scenario has waited without giving a command.
+    /// Whether the violation was found while the scenario waited without submitting a command.
     is_while_idle: bool,
-    /// The rule that explains this run better than those of its kind of violation.
+    /// A rule that explains this run better than the rules of `breach`.
     cause: Option<&'static str>,
     /// The time at which the violation was found.
     found_at: Option<Duration>,
-    /// The entry that it is about, if its act does not name that.
+    /// The index of the entry that the violation is about, if `act` does not name it.
     index: Option<u64>,
-    /// The term of its server at that time.
+    /// The term of the offending server when the violation was found.
     term: Option<u64>,
     /// The highest index that a leader had sent by then.
     last_index: Option<u64>,
@@ -52,7 +53,7 @@ struct ForReport {
     write: Option<String>,
 }
 
-/// A time that the facts of a violation name, and whose event it was.
+/// A time that the text of a violation mentions, with the server or client that acted then.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Moment {
     /// This server did something at this time.
@@ -141,7 +142,7 @@ impl Act {
 }
 
 impl Violation {
-    /// A violation with its two facts. `expected` continues the word "expected".
+    /// Makes a violation from its two facts. In the report, `expected` follows the word "expected".
     pub fn new(breach: Breach, expected: impl Into<String>, seen: impl Into<String>) -> Self {
         let expected = expected.into().into();
         let seen = seen.into();
@@ -157,7 +158,7 @@ impl Violation {
         }
     }
 
-    /// `words` name a field and its value.
+    /// The violation for a message with an unreadable value. `text` names the field and its value.
     #[doc(hidden)]
     pub fn of_unreadable_value(text: &str) -> Self {
         let expected = "messages whose values this test can read";
@@ -184,28 +185,31 @@ impl Violation {
         if self.report.is_proof { self.breach.rules.first().copied() } else { None }
     }
 
-    /// The same violation, in a run in which the symptom may have a cause that keeps its rule.
+    /// Marks the rule as unproven if `is_doubtful`: in this run, the symptom may have a cause that
+    /// does not break the rule.
     #[doc(hidden)]
     pub fn unproven_if(mut self, is_doubtful: bool) -> Self {
         self.report.is_proof &= !is_doubtful;
         self
     }
 
-    /// If there is a `cause`, the report names it first, and calls no rule proven.
+    /// Sets the likely `cause`, if there is one. The report then names that rule first, and calls
+    /// no rule proven.
     #[doc(hidden)]
     pub fn likely_caused_by(mut self, cause: Option<&'static str>) -> Self {
         self.report.cause = cause.or(self.report.cause);
         self.unproven_if(cause.is_some())
     }
 
-    /// Servers lag while no command comes. That is a limit of this lab, and no harm: no client waits.
+    /// Marks the violation as mere lag of servers while no command arrives. That misses a limit of
+    /// this lab, but is no harm, because no client waits.
     #[doc(hidden)]
     pub fn while_idle(mut self) -> Self {
         self.report.is_while_idle = true;
         self
     }
 
-    /// Whether [`Violation::while_idle`] has marked it.
+    /// Whether [`Violation::while_idle`] has marked the violation.
     #[doc(hidden)]
     pub fn is_while_idle(&self) -> bool {
         self.report.is_while_idle
@@ -217,13 +221,14 @@ impl Violation {
         Self { breach, ..self }
     }
 
-    /// Its facts name these moments. The picture links each to its event.
+    /// Adds the moments that the facts mention. The picture links each to its event.
     pub fn recalling(mut self, moments: impl IntoIterator<Item = Moment>) -> Self {
         self.report.moments.extend(moments);
         self
     }
 
-    /// A read has lost or doubled the write of this `text`. The trail follows that write.
+    /// Notes that a read has lost or duplicated the write of this `text`. The trail follows that
+    /// write.
     pub fn about_write(mut self, text: &str) -> Self {
         self.report.write = Some(text.to_owned());
         self
@@ -241,20 +246,20 @@ impl Violation {
         self.report.found_at
     }
 
-    /// It is about the entry at this index.
+    /// Notes that the violation is about the entry at this index.
     #[doc(hidden)]
     pub fn at_index(mut self, index: u64) -> Self {
         self.report.index = Some(index);
         self
     }
 
-    /// The entry that it is about, if it is about one.
+    /// The index of the entry that the violation is about, if there is one.
     #[doc(hidden)]
     pub fn index(&self) -> Option<u64> {
         self.report.index.or(self.act.as_deref().copied().and_then(Act::index))
     }
 
-    /// It has happened in this term, when the logs reached up to `last_index`.
+    /// Notes that the violation happened in this term, when the logs reached up to `last_index`.
     #[doc(hidden)]
     pub fn in_term(mut self, term: u64, last_index: u64) -> Self {
         self.report.term = Some(term);
@@ -274,7 +279,8 @@ impl Violation {
         self.report.last_index
     }
 
-    /// The rule that explains this run better than those of its kind of violation.
+    /// The rule that `likely_caused_by` has set, which explains this run better than the rules of
+    /// `breach`.
     #[doc(hidden)]
     pub fn likely_cause(&self) -> Option<&'static str> {
         self.report.cause
@@ -290,13 +296,13 @@ impl Violation {
         self.limit.and_then(|_| self.report.moments.iter().find_map(client))
     }
 
-    /// Its act, with the place of the server among all servers of the run.
+    /// The violation's act, with its server numbered among all servers of the run.
     #[doc(hidden)]
     pub fn act_in_run(&self) -> Option<Act> {
         Some(self.act.as_ref()?.shifted(self.group.as_ref().map_or(0, |members| members.offset)))
     }
 
-    /// Its facts, one for each line. Servers have their places among all servers of the run.
+    /// The violation's facts, one for each line. Servers are numbered among all servers of the run.
     #[doc(hidden)]
     pub fn facts(&self) -> Vec<Fact> {
         let offset = self.group.as_ref().map_or(0, |members| members.offset);
@@ -329,12 +335,12 @@ impl Violation {
         facts
     }
 
-    /// This act broke the rule, unless another one is already named.
+    /// Attributes the violation to `act`, unless it already has an act.
     pub fn by(self, act: Act) -> Self {
         Self { act: self.act.or_else(|| Some(Box::new(act))), ..self }
     }
 
-    /// Its numbers of servers are those of this group.
+    /// Notes that the server numbers in the violation refer to this group.
     #[doc(hidden)]
     pub fn in_group(self, members: &Arc<Members>) -> Self {
         Self { group: Some(members.clone()), ..self }
@@ -355,7 +361,8 @@ impl Violation {
         self
     }
 
-    /// Adds the missed limit. A slow machine is an excuse only if it took a large part of that time.
+    /// Adds the missed time limit. Overload excuses the violation only if it took a large part of
+    /// that time.
     pub fn within(self, limit: Duration) -> Self {
         Self { limit: Some(limit), ..self }
     }
@@ -379,7 +386,7 @@ pub fn check_at_most(most: u64, count: u64, breach: Breach, what: &str) -> Check
     Err(Violation::new(breach, format!("at most {most} {what}"), format!("there were {count}")))
 }
 
-/// A command for a message. Shows only the beginning of a long one.
+/// Quotes a command for a failure message. Shows only the beginning of a long one.
 pub fn shown(command: &[u8]) -> String {
     const MOST: usize = 24;
     let text = String::from_utf8_lossy(&command[..command.len().min(MOST)]);
@@ -389,12 +396,12 @@ pub fn shown(command: &[u8]) -> String {
     }
 }
 
-/// The term in a reply. The harness reads 0, `None` and negative numbers alike.
+/// Describes the term in a reply. The harness reads 0, `None` and negative numbers alike.
 pub fn term_in_reply(term: u64) -> String {
     if term == 0 { "no term (0, `None` or negative)".to_owned() } else { format!("term {term}") }
 }
 
-/// "servers 0, 1 and 2"; "no server".
+/// Lists servers for a message, such as "servers 0, 1 and 2" or "no server".
 pub fn servers(numbers: &[usize]) -> String {
     match numbers {
         [] => "no server".to_owned(),
@@ -406,7 +413,7 @@ pub fn servers(numbers: &[usize]) -> String {
     }
 }
 
-/// Added to a fact that a server may have forgotten in a crash.
+/// The suffix for a fact that a server may have forgotten in a crash. Empty if it has not crashed.
 pub(crate) fn before_crash(has_crashed: bool) -> &'static str {
     if has_crashed { ", before it crashed" } else { "" }
 }

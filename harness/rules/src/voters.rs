@@ -1,4 +1,5 @@
-//! The quorums of voters that can change. A cluster has few servers, so this file tries all subsets.
+//! Quorums for a cluster whose voters can change. In joint consensus, `Voters` has several sets. A
+//! cluster has few servers, so this file tries all subsets.
 
 use std::collections::BTreeSet;
 
@@ -30,12 +31,13 @@ pub fn disjoint_quorums(one: &Voters, other: &Voters) -> Option<[ServerSet; 2]> 
     })
 }
 
-/// Whether `set` keeps the servers that `start` and `target` share, and has no others than theirs.
+/// Whether `set` has all servers that `start` and `target` share, and no server that is in neither.
 pub fn is_between(set: &ServerSet, start: &ServerSet, target: &ServerSet) -> bool {
     set.is_superset(&(start & target)) && set.is_subset(&(start | target))
 }
 
-/// Whether any design lets `side` commit alone, if it gets `target` while the voters are `start`.
+/// Whether some correct design lets `side` commit alone, if it gets `target` while the voters are
+/// `start`.
 ///
 /// Even without a majority, it can if one safe change gives it one. For example, two of four voters
 /// are a majority once a third is removed.
@@ -47,7 +49,7 @@ pub fn can_commit_alone(side: &ServerSet, start: &ServerSet, target: &ServerSet)
         .any(|it| is_quorum(side, &it) && disjoint_quorums(&before, &it).is_none())
 }
 
-/// "{0, 1, 2}", or "{0, 1, 2} + {2, 3}" for a joint state.
+/// Describes the voters: "{0, 1, 2}", or "{0, 1, 2} + {2, 3}" for a joint configuration.
 pub fn in_words(voters: &Voters) -> String {
     if voters.sets.is_empty() {
         return "no set".to_owned();
@@ -55,7 +57,7 @@ pub fn in_words(voters: &Voters) -> String {
     voters.sets.iter().map(|set| format!("{set:?}")).collect::<Vec<_>>().join(" + ")
 }
 
-/// Each subset comes before the sets that contain it.
+/// All subsets of `servers`. Each subset comes before the sets that contain it.
 fn subsets(servers: &ServerSet) -> Vec<ServerSet> {
     let mut all = vec![ServerSet::new()];
     for server in servers {

@@ -1,4 +1,4 @@
-//! Calls between servers that are not over yet.
+//! The RPCs between servers that are still in flight.
 
 use lab_messages::{EntryId, Request, Rpc};
 use smallvec::SmallVec;
@@ -15,7 +15,7 @@ pub(crate) struct OpenCall {
     pub(crate) term: u64,
     pub(super) rpc: Rpc,
     pub(super) content: Content,
-    /// The number of handlers that have not returned.
+    /// The number of handlers that have not returned. A duplicated request can have several.
     pub(super) running: u32,
     pub(super) was_dispatched: bool,
     /// Whether the caller has its reply, or will never get one.
@@ -32,7 +32,7 @@ pub(crate) struct OpenCall {
 
 #[derive(Clone, Debug, Default)]
 pub(super) enum Content {
-    /// A pre-vote. It is not checked, but its reply may contain a commit index.
+    /// A pre-vote. No check judges it, but its reply may contain a commit index.
     #[default]
     PreVote,
     /// A request that the paper does not have, and the highest number in it.
@@ -51,7 +51,8 @@ pub(super) enum Content {
     },
     Snapshot {
         last: EntryId,
-        /// Whether the message has the complete snapshot. Then a server that has answered has it.
+        /// Whether the message has the complete snapshot. If so, a server that has answered has the
+        /// snapshot.
         is_whole: bool,
     },
 }
@@ -60,10 +61,11 @@ pub(super) enum Content {
 #[derive(Clone, Copy, Debug, Default)]
 pub(crate) struct Arrival {
     pub(crate) shown_term: u64,
-    /// The highest term of all servers that it had heard from.
+    /// The highest term of any server that this server had heard from.
     pub(crate) met_term: u64,
     pub(crate) log_end: LogEnd,
-    /// Its saves so far, if the request brings its last entry or snapshot for the first time.
+    /// The server's saves so far. Set only if the request's last entry or snapshot is new to the
+    /// server.
     pub(crate) saves: Option<SavedState>,
     /// Whether the request has arrived before.
     pub(crate) is_repeated: bool,
@@ -100,7 +102,7 @@ impl OpenCall {
         Self { from, to: from, term, rpc: Rpc::of(request), content, ..Self::default() }
     }
 
-    /// Any call of this leader.
+    /// A placeholder for some call that leader `from` has made in `term`.
     pub(super) fn of_leader(from: usize, term: u64) -> Self {
         Self { from, term, ..Self::default() }
     }

@@ -1,4 +1,4 @@
-//! Everything that the harness can see of a cluster. This file handles the events that are no
+//! Everything that the harness can see of a cluster. This file handles the events other than
 //! messages: a server starts, returns its state, gets a command, or saves, or its service makes a
 //! snapshot. `c_commit` handles applied entries.
 
@@ -21,27 +21,28 @@ use super::snapshots::{SnapshotSource, Snapshots};
 use crate::quorum::Quorum;
 use crate::{Check, Severity, Violation};
 
-/// Everything that the harness can see of a cluster. Each event comes in here, and is compared with
-/// its rules.
+/// Everything that the harness can see of a cluster. Each event is recorded here, and checked
+/// against the rules.
 pub struct Observations {
     /// The time of the current event.
     pub(crate) at: Duration,
     pub(crate) servers: Vec<Server>,
     pub(crate) elections: Elections,
     pub(crate) entries: Entries,
-    /// It stays empty unless all servers vote.
+    /// The committed log. It stays empty if the voters can change.
     pub(crate) committed: CommittedLog,
     /// Whether all servers vote, for the whole run. Only then do messages show a majority.
     pub(crate) has_fixed_voters: bool,
     pub(crate) snapshots: Snapshots,
-    /// The messages that could be read.
+    /// Which messages the checkers could read.
     pub coverage: Coverage,
     pub(crate) occasions: Occasions,
     pub(crate) situations: BTreeSet<Situation>,
-    /// Whether a server has refused entries because its log was too short, and because of another
-    /// term at the previous index. Then it checks requests with entries.
+    /// Whether any server has refused a request with entries because its log was too short (first),
+    /// or had another term at the previous index (second). If so, the submission does check such
+    /// requests.
     pub(crate) refuses_entries: [bool; 2],
-    /// A violation in the current message after which the other checks go on.
+    /// A violation in the current message that does not stop the remaining checks.
     side_finding: Option<Violation>,
     /// The calls between servers that are not over yet, by their numbers. Boxed, because a map moves
     /// its values often.
@@ -67,7 +68,8 @@ impl Observations {
         }
     }
 
-    /// Keeps the result of a check until the whole message is handled.
+    /// Sets the violation of `check` aside until the whole message is handled, so that the other
+    /// checks still run.
     pub(crate) fn check_aside(&mut self, check: Check) {
         let Err(violation) = check else { return };
         let findings = self.side_finding.take().into_iter().chain([violation]);
@@ -75,7 +77,8 @@ impl Observations {
         self.side_finding = findings.min_by_key(|it| it.breach.severity == Severity::Letter);
     }
 
-    /// Ends the checks of a message with `violation`, unless that is only a deviation.
+    /// Returns `violation` as an error, which ends the checks of this message. A mere deviation
+    /// from the paper is set aside instead.
     pub(crate) fn unless_letter(&mut self, violation: Violation) -> Check {
         if violation.breach.severity != Severity::Letter {
             return Err(violation);
@@ -84,10 +87,12 @@ impl Observations {
         Ok(())
     }
 
-    /// The result for a whole message.
+    /// Combines `check` with the violation that was set aside, into the result for the whole
+    /// message.
     pub(super) fn with_side_finding(&mut self, check: Check) -> Check {
         match (self.side_finding.take(), check) {
-            // The later finding may only follow from the earlier one.
+            // Otherwise the earlier violation wins, because the later one may be a mere consequence
+            // of it.
             (Some(side), Err(later)) if later.breach.is_harm() || side.breach.keeps_facts() => {
                 Err(later)
             }
@@ -154,9 +159,10 @@ impl Observations {
         ServerIncarnation { server, incarnation: self.servers[server].incarnation }
     }
 
-    /// `server` starts. Its earlier incarnation is over.
+    /// Records that `server` starts a new incarnation, which ends its earlier one.
     pub(crate) fn begin_incarnation(&mut self, server: usize) -> ServerIncarnation {
-        // All its handlers have ended. A vote that it has already sent may still arrive.
+        // The crash has ended all the server's handlers, but a vote that it has already sent may
+        // still arrive.
         let is_handled = |call: &OpenCall| call.to == server && 0 < call.running;
         self.calls.retain(|_, call| !is_handled(call) || (call.granted && !call.is_over));
         for (_, call) in self.calls.iter_mut().filter(|(_, call)| is_handled(call)) {
@@ -170,8 +176,8 @@ impl Observations {
         self.present(server)
     }
 
-    /// `who` has returned its state. `known` is the lowest term that this state may have, because
-    /// the server had shown that one before.
+    /// Records and checks the state that `who` has returned. `known` is the lowest term that this
+    /// state may have, because the server had shown that term before.
     pub fn state_returned(&mut self, who: ServerIncarnation, state: State, known: u64) -> Check {
         self.servers[who.server].shown.tell(state);
         self.check_aside(self.check_term(who.server, state.term, known, "what it told the test"));
@@ -184,14 +190,14 @@ impl Observations {
         self.with_side_finding(check)
     }
 
-    /// The scenario is about to give `command` to `start` of `server`.
+    /// Records that the scenario is about to give `command` to `start` of `server`.
     pub fn starting(&mut self, server: usize, command: &Arc<[u8]>) -> Check {
         let known = &mut self.servers[server];
         known.started.push((command.clone(), known.successes));
         Ok(())
     }
 
-    /// `start` of `server` has refused the command.
+    /// Records that `start` of `server` has refused the command.
     pub fn start_refused(&mut self, server: usize, command: &Arc<[u8]>) -> Check {
         let known = &mut self.servers[server];
         if let Some(place) = known.started.iter().rposition(|(given, _)| given == command) {
@@ -209,8 +215,8 @@ impl Observations {
         self.check_saved_snapshot(server, snapshot)
     }
 
-    /// Whether `server` has saved this snapshot before. A snapshot of the same length counts as the
-    /// same.
+    /// Whether `snapshot` is the one that `server` saved last. A snapshot of the same length counts
+    /// as the same.
     pub(crate) fn has_saved(&self, server: usize, snapshot: &[u8]) -> bool {
         self.servers[server].saved.snapshot_bytes == snapshot.len()
     }

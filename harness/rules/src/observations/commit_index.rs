@@ -1,4 +1,4 @@
-//! The possible commit index of a server.
+//! Infers from messages how high the commit index of a server can be.
 
 use std::collections::BTreeSet;
 
@@ -9,30 +9,31 @@ pub(crate) struct CommitIndex {
     pub(super) known: u64,
     /// The highest commit index from a leader that the server followed.
     pub(super) from_leader: u64,
-    /// The highest one in a message of that leader that it refused. It may commit up to there what this
-    /// leader has confirmed before.
+    /// The highest commit index in a message of that leader that the server refused. The server may
+    /// commit up to there, as far as this leader has confirmed its log before.
     from_refused: u64,
-    /// Up to this index, its log is the same as that of the leader of `term`.
+    /// Up to this index, the server's log matches that of the leader of `term`.
     verified: u64,
     term: u64,
-    /// Messages of leaders that the server handles now. It may accept or refuse them.
+    /// The AppendEntries that the server is handling now. It may still accept or refuse them.
     handling: Vec<Heartbeat>,
     /// The highest commit index in messages of leaders whose term was not over.
     pub(crate) named: u64,
-    /// The highest one in messages that brought entries, also from leaders whose term was over.
+    /// The highest commit index in messages with entries, including those of deposed leaders.
     pub(crate) named_with_entries: u64,
     /// The commit index in the last message of a leader.
     latest: Option<u64>,
-    /// Commit indexes in messages that came when the server knew a higher one.
+    /// The commit indexes of messages that arrived when the server already knew a higher one.
     lower: BTreeSet<u64>,
-    /// The highest one in messages that the server must refuse, because their term is over.
+    /// The highest commit index in messages that the server must refuse, because their term is
+    /// over.
     pub(crate) named_too_late: u64,
     /// Whether the server has crashed, and has not heard from a leader since.
     pub(crate) is_alone: bool,
 }
 
-/// The part of an AppendEntries that can raise a commit index. The AppendEntries may have entries,
-/// too.
+/// The fields of an AppendEntries that can raise a commit index. Despite the name, the request may
+/// have entries.
 #[derive(Clone, Copy)]
 pub(super) struct Heartbeat {
     pub(super) call: u64,
@@ -44,8 +45,8 @@ pub(super) struct Heartbeat {
 }
 
 impl CommitIndex {
-    /// The last incarnation may have accepted the messages that it handled, and saved the result.
-    /// The new one is in `term_min` or a later term.
+    /// Handles a restart. The last incarnation may have accepted and saved the messages that it was
+    /// handling. The new incarnation is in `term_min` or a later term.
     pub(super) fn begin_incarnation(&mut self, term_min: u64) {
         for heartbeat in std::mem::take(&mut self.handling) {
             self.follow(heartbeat);
@@ -66,19 +67,19 @@ impl CommitIndex {
         self.known.max(from_leader.min(self.verified.max(verified.unwrap_or_default())))
     }
 
-    /// Up to this index, its log can be the same as that of the leader of `term`.
+    /// The highest index up to which the server's log can match that of the leader of `term`.
     pub(super) fn verified(&self, term: u64) -> u64 {
         let handled = self.handling.iter().filter(|heartbeat| heartbeat.term == term);
         let handled = handled.map(|heartbeat| heartbeat.verified).max().unwrap_or_default();
         if self.term == term { self.verified.max(handled) } else { handled }
     }
 
-    /// The term of the last leader that it has followed.
+    /// The term of the last leader that the server has followed.
     pub(super) fn leader_term(&self) -> u64 {
         self.term
     }
 
-    /// A leader's message arrives. `shown_term` is the term of the server.
+    /// Records that a leader's message arrives. `shown_term` is the term of the server.
     pub(super) fn hear(&mut self, heartbeat: Heartbeat, shown_term: u64) {
         self.latest = Some(heartbeat.leader_commit);
         let is_over = heartbeat.term < shown_term;
@@ -94,15 +95,16 @@ impl CommitIndex {
         self.handling.push(heartbeat);
     }
 
-    /// The server has applied everything up to `last`, and now applies `index` again. Returns a
-    /// leader's commit index that explains this, if the server has moved its own back to it.
+    /// Looks for a leader's lower commit index that explains why the server applies `index` again,
+    /// after it has applied everything up to `last`. The server may have moved its own commit index
+    /// back to it.
     pub(crate) fn moved_back(&self, last: u64, index: u64) -> Option<u64> {
         let latest = self.latest.filter(|latest| *latest < last);
         let just_before = || self.lower.get(&(index - 1)).copied().filter(|lower| 0 < *lower);
         if index <= last { latest.or_else(just_before) } else { None }
     }
 
-    /// The server has answered the message, and `accepted` it or not.
+    /// Records that the server has answered the message, and whether it `accepted` it.
     pub(super) fn answer(&mut self, call: u64, accepted: bool) {
         let place = self.handling.iter().position(|heartbeat| heartbeat.call == call);
         if let Some(heartbeat) = place.map(|place| self.handling.swap_remove(place))
@@ -112,7 +114,7 @@ impl CommitIndex {
         }
     }
 
-    /// The server refuses the message because of its log, and not because of its term.
+    /// Records that the server refuses the message because of its log, and not because of its term.
     pub(super) fn mismatches(&mut self, call: u64) {
         let is_it = |heartbeat: &&Heartbeat| heartbeat.call == call && heartbeat.term == self.term;
         if let Some(heartbeat) = self.handling.iter().find(is_it) {
@@ -132,7 +134,7 @@ impl CommitIndex {
         self.raise(leader_commit.min(verified).max(self.from_leader.min(self.verified)));
     }
 
-    /// The server can know that everything up to `index` is committed.
+    /// Records that the server can know that everything up to `index` is committed.
     pub(super) fn raise(&mut self, index: u64) {
         self.known = self.known.max(index);
     }
@@ -142,7 +144,8 @@ impl CommitIndex {
 mod tests {
     use super::*;
 
-    /// The leader of term 1 has confirmed the log up to 4. Then a message of `term` is refused.
+    /// The possible commit index after the leader of term 1 has confirmed the log up to 4, and the
+    /// server has then refused a message of `term`.
     fn possible_after_refusal(term: u64) -> u64 {
         let mut commit = CommitIndex::default();
         let first =

@@ -1,4 +1,4 @@
-//! The committed log. It follows from the acknowledgements of the servers.
+//! Reconstructs the committed log from the acknowledgements of the servers.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -11,7 +11,7 @@ use super::entries::Entries;
 use crate::quorum::Quorum;
 use crate::{Act, Breach, Check, Moment, Violation, seconds};
 
-/// Counts acknowledgements like a leader.
+/// The committed log, found by counting acknowledgements as a leader does.
 #[derive(Default)]
 pub(crate) struct CommittedLog {
     servers: usize,
@@ -26,7 +26,8 @@ pub(crate) struct CommittedLog {
     announced: u64,
     /// The last term whose leader can have committed one of its own entries.
     last_term: u64,
-    /// The highest index that a majority held in one term, whatever the term of its entry is.
+    /// The highest index that a majority has acknowledged to one leader, whatever the term of its
+    /// entry is.
     pub(crate) majority_max: u64,
 }
 
@@ -64,14 +65,14 @@ impl CommittedLog {
         Some(EntryId { index, term: self.log.get(place)?.term? })
     }
 
-    /// The leader of `term` sends one of its own entries.
+    /// Records that the leader of `term` sends an entry of its own term at `index`.
     pub(super) fn add_own_entry(&mut self, term: u64, index: u64) {
         let first = &mut self.leaders.entry(term).or_default().first_own;
         *first = Some(first.map_or(index, |first| first.min(index)));
     }
 
-    /// `server` acknowledges the log of the leader that made this call, up to `index`. Checks C1:
-    /// the entries that the leader can commit now must not replace committed ones.
+    /// Records that `server` acknowledges the log of the leader that made this call, up to `index`.
+    /// Checks C1: the entries that the leader can commit now must not replace committed ones.
     pub(super) fn acknowledge(
         &mut self,
         call: &OpenCall,
@@ -90,7 +91,8 @@ impl CommittedLog {
         held.sort_unstable();
         let held_by = |count: usize| held.iter().rev().nth(count - 1).copied().unwrap_or_default();
         let majority = Quorum::of(self.servers).size();
-        // With the leader, one follower less is a majority.
+        // The highest indexes held by a majority that includes the leader, by a majority of
+        // followers alone, and by all followers.
         let [held, without_leader, by_all] =
             [majority - 1, majority, self.servers - 1].map(held_by);
         let first_own = log.first_own.unwrap_or(u64::MAX);
@@ -104,8 +106,9 @@ impl CommittedLog {
             self.forget_contested(by_all, server, entries);
         }
         self.majority_max = self.majority_max.max(held);
-        // A later leader has all that this term has committed. If its log differs, this leader may
-        // have lost its own copy in a crash, so only the followers count.
+        // A later leader must have all that this term has committed. If its log differs, this
+        // leader may have lost its own copy in a crash. So once a later term has committed, only
+        // the followers count.
         let index = if term < self.last_term { without_leader } else { held };
         if index == 0 || index < first_own {
             return Ok(());
@@ -119,8 +122,9 @@ impl CommittedLog {
         self.log.resize(self.max as usize, CommittedEntry { term: None, leader_term, at });
     }
 
-    /// All servers have the log of `server` up to `index`. It may replace entries that no leader
-    /// has announced, so their terms are unknown until the next commit.
+    /// Forgets the terms of entries that may have been replaced, now that all servers have the log
+    /// of `server` up to `index`. That log may replace entries whose commit no leader has
+    /// announced, so their terms are unknown until the next commit.
     fn forget_contested(&mut self, index: u64, server: usize, entries: &Entries) {
         let is_contested = |index: &u64| {
             self.entry_at(*index).is_some_and(|known| entries.other_than(known, server).is_some())
@@ -132,10 +136,11 @@ impl CommittedLog {
         }
     }
 
-    /// Enters the log of the leader of `term` up to `index`, which the committed log reaches.
+    /// Records the log of the leader of `term` up to `index` as committed. `self.log` must already
+    /// reach that index.
     fn commit(&mut self, term: u64, index: u64, entries: &Entries, at: Duration) -> Check {
         self.last_term = self.last_term.max(term);
-        // Goes down through the new entries to the known ones, which must be the same.
+        // Walk back through the new entries to the known ones, which must be the same.
         let mut next = Some(EntryId { index, term });
         while let Some(entry) = next {
             let committed = &mut self.log[entry.index as usize - 1];
@@ -143,7 +148,8 @@ impl CommittedLog {
             let own = CommittedEntry { term: Some(entry.term), leader_term: term, at };
             match committed.term {
                 None => *committed = own,
-                // An earlier leader that has not announced it may never have committed it.
+                // An earlier leader that has not announced this entry as committed may never have
+                // committed it.
                 Some(_) if !is_announced && committed.leader_term < term => *committed = own,
                 Some(first) if !is_announced || first == entry.term => break,
                 Some(first) => {
@@ -169,7 +175,7 @@ impl CommittedLog {
         Ok(())
     }
 
-    /// A leader has sent this commit index.
+    /// Records that a leader has sent this commit index.
     pub(crate) fn announce(&mut self, index: u64) {
         self.announced = self.announced.max(index.min(self.max));
     }
@@ -186,8 +192,8 @@ impl CommittedLog {
         acknowledged.filter(move |(_, up_to)| index <= **up_to).map(|(server, _)| *server)
     }
 
-    /// The servers that acknowledged `index` to `leader` in an earlier term in which it led, and
-    /// that term. `led` says who led a term.
+    /// The latest earlier term in which `leader` led and got acknowledgements of `index`, and the
+    /// servers that sent them. `led` returns the leader of a term.
     pub(crate) fn holders_before(
         &self,
         leader: usize,
@@ -203,15 +209,15 @@ impl CommittedLog {
         })
     }
 
-    /// Whether `leader` must hold the entry at `index`, because it has sent this commit index. It
-    /// must if the entry has its own term, and its followers alone are no majority.
+    /// Whether the leader of `term` must have counted its own copy to send commit index `index`.
+    /// That is so if the entry is of its own term, and its followers alone are no majority.
     pub(super) fn counts_itself(&self, term: u64, index: u64) -> bool {
         self.entry_at(index) == Some(EntryId { index, term })
             && !Quorum::of(self.servers).is_reached_by(self.followers(term, index).count())
     }
 
-    /// If another entry was committed at the index of `entry` before `leader_term`, returns that
-    /// one. The leader of this term does not have it.
+    /// The committed entry that the leader of `leader_term` lacks, given that its log has `entry`:
+    /// a different entry that an earlier term has committed at the same index.
     #[inline]
     pub(crate) fn missing(&self, leader_term: u64, entry: EntryId) -> Option<CommittedEntry> {
         if self.announced < entry.index {

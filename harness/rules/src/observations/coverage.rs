@@ -1,4 +1,5 @@
-//! Messages that cannot be read, and the checks that are off because of them.
+//! Tracks which messages the checkers cannot read, and which checks are off as a result. This has
+//! nothing to do with coverage points.
 //!
 //! An additional field or method switches no check off, unless it can do the work of one of the
 //! paper's messages.
@@ -28,7 +29,7 @@ pub struct Coverage {
     /// The methods of requests that are not in the paper, each with what it can do.
     others: Vec<(String, Reach)>,
     unread_replies: BTreeSet<&'static str>,
-    /// The first field of the paper with an unreadable value, in words.
+    /// A description of the first field of the paper that had an unreadable value.
     unreadable_value: Option<String>,
 }
 
@@ -65,7 +66,8 @@ impl Coverage {
         is_whole
     }
 
-    /// Looks for the reason in this `message`, if some message could not be read.
+    /// If some message could not be read, searches `message` for an unreadable value that explains
+    /// why.
     pub(crate) fn inspect(&mut self, message: &[u8]) {
         if self.unreadable_value.is_none() && !self.is_whole() {
             self.unreadable_value = unreadable_value(message);
@@ -87,7 +89,8 @@ impl Coverage {
             && !self.has_unreadable_entries
     }
 
-    /// Whether the fields of the paper mean something else here. Then messages prove nothing.
+    /// Whether a request uses the paper's field names with another meaning. Then messages prove
+    /// nothing.
     pub(crate) fn is_misleading(&self) -> bool {
         self.methods_with(Reach::Everything).next().is_some()
     }
@@ -99,7 +102,8 @@ impl Coverage {
     }
 
     /// The messages of the paper that were not seen with its field names, each with the rules that
-    /// are not checked. If all messages could be read, none is missing: nobody sent it.
+    /// go unchecked. If all messages could be read, an unseen message is not missing: no server has
+    /// sent it.
     fn missing(&self) -> Vec<(&'static str, &'static str)> {
         let is_unread = |is_seen: bool| self.is_misleading() || !is_seen && !self.others.is_empty();
         let messages = [
@@ -129,8 +133,8 @@ impl Coverage {
         missing.map(|(_, message, rules)| (message, rules)).collect()
     }
 
-    /// The messages whose fields were renamed: some messages cannot be read, and none has these
-    /// names. Additional fields and messages do not matter.
+    /// Lists the paper's messages whose fields seem to be renamed: some messages cannot be read,
+    /// and none has the paper's names. Additional fields and messages do not matter.
     pub(crate) fn renamed(&self) -> Option<String> {
         let messages: Vec<_> = self.missing().into_iter().map(|(message, _)| message).collect();
         (!messages.is_empty()).then(|| messages.join("; "))

@@ -8,11 +8,13 @@ use super::server::ServerIncarnation;
 #[derive(Default)]
 pub(crate) struct Elections {
     by_term: BTreeMap<u64, Election>,
-    /// The last leader that was checked, and its term.
+    /// The last leader that passed the checks, and its term. It saves checking that leader's next
+    /// messages.
     pub(crate) last_leader: Option<(u64, ServerIncarnation)>,
-    /// Whether a message about votes was read, and whether one could not be read. Then the votes of
-    /// leaders are not checked any more.
+    /// Whether a vote request has been read.
     has_votes: bool,
+    /// Whether a message about votes could not be read. Then the votes of leaders are no longer
+    /// checked.
     pub(super) has_unreadable_votes: bool,
     /// Requests up to this term may have been pre-votes, so their votes are not known.
     pub(super) unsure_up_to: u64,
@@ -28,7 +30,7 @@ pub(crate) struct Election {
     requests: BTreeMap<usize, usize>,
     /// The votes that have reached their candidates: voter and candidate.
     pub(crate) received: Vec<(usize, usize)>,
-    /// The number of a voter's saves when the candidate first asked it.
+    /// For each voter and candidate, the voter's number of saves when the candidate first asked it.
     asked: BTreeMap<(usize, usize), u64>,
     /// The number of a server's saves when a reply first told it of this term.
     told: BTreeMap<usize, u64>,
@@ -40,7 +42,7 @@ pub(crate) struct Vote {
     pub(crate) candidate: usize,
     pub(crate) incarnation: u32,
     pub(crate) at: Duration,
-    /// Whether the voter had met another server of this term or a later one.
+    /// Whether the voter had heard from another server in this term or a later one.
     pub(crate) is_term_of_others: bool,
 }
 
@@ -60,7 +62,7 @@ impl Elections {
         self.by_term.entry(term).or_default()
     }
 
-    /// `candidate` asks for votes, and votes for itself.
+    /// Records that `candidate` asks for votes, and so votes for itself.
     pub(super) fn stand(&mut self, term: u64, candidate: ServerIncarnation) {
         self.has_votes = true;
         let election = self.of(term);
@@ -69,19 +71,20 @@ impl Elections {
         self.receive(term, candidate.server, candidate.server);
     }
 
-    /// `server` has asked for votes, but its own is this `vote` for another server.
+    /// Takes back the vote that `server` was assumed to give itself when it asked for votes. Its
+    /// real vote is `vote`, for another server.
     pub(crate) fn withdraw_own_vote(&mut self, term: u64, server: usize, vote: Vote) {
         let election = self.of(term);
         election.received.retain(|received| *received != (server, server));
         election.votes.insert(server, vote);
     }
 
-    /// A vote request arrives at `voter`. `saves` is the number of its saves so far.
+    /// Records that a vote request arrives at `voter`, which has made `saves` saves so far.
     pub(super) fn ask(&mut self, term: u64, voter: usize, candidate: usize, saves: u64) {
         self.of(term).asked.entry((voter, candidate)).or_insert(saves);
     }
 
-    /// A reply tells `server` of `term`. It may name a candidate, too.
+    /// Records that a reply tells `server` of `term`. Such a reply may also name a candidate.
     pub(super) fn tell(&mut self, term: u64, server: usize, saves: u64) {
         self.of(term).told.entry(server).or_insert(saves);
     }
@@ -125,7 +128,8 @@ impl Elections {
         self.leader(term).is_some_and(|winner| winner != voter && winner != candidate)
     }
 
-    /// Whether a vote of `voter` gives `candidate` nothing new: it has that vote, or has won anyway.
+    /// Whether a vote of `voter` gives `candidate` nothing new: the candidate already has that
+    /// vote, or has won anyway.
     pub(super) fn is_needless(&self, term: u64, voter: usize, candidate: usize) -> bool {
         let first = self.by_term.get(&term).and_then(|election| election.votes.get(&voter));
         first.is_some_and(|vote| vote.candidate == candidate)
@@ -159,8 +163,8 @@ impl Election {
         if self.leader.is_some() { Vec::new() } else { self.candidates() }
     }
 
-    /// A candidate that has not asked all others in a cluster of `servers` servers, and how many it
-    /// has asked.
+    /// A candidate that has not asked all its peers in a cluster of `servers` servers, and the
+    /// number of requests that it has sent.
     pub(crate) fn incomplete_candidacy(&self, servers: usize) -> Option<(usize, usize)> {
         let mut requests = self.requests.iter().map(|(candidate, count)| (*candidate, *count));
         requests.find(|(_, count)| count + 1 < servers)

@@ -13,8 +13,9 @@ pub(crate) struct Entries {
     by_index: Vec<SmallVec<[SentEntry; 1]>>,
     /// The highest known entry of each leader's log, by its term.
     tips: BTreeMap<u64, EntryId>,
-    /// The terms of the log that ends with [`Self::path_end`], from there down, as far as they were
-    /// needed. It is a cache, because a leader sends many entries again.
+    /// A cache for `ancestor`: the terms of the log that ends with [`Self::path_end`], from that
+    /// entry backwards, as far as they were needed. It pays off because a leader sends many entries
+    /// again.
     path: Vec<u64>,
     path_end: Option<EntryId>,
 }
@@ -79,8 +80,8 @@ impl Entries {
         self.by_index.get_mut(place)?.iter_mut().find(|entry| entry.term == id.term)
     }
 
-    /// `sender` sends an entry at `index`, after one of `prev_term`. If a different entry with this
-    /// index and term was sent before, returns that one.
+    /// Records that `sender` sends an entry at `index`, after one of `prev_term`. If a different
+    /// entry with this index and term was sent before, returns that one.
     pub(crate) fn send(
         &mut self,
         index: u64,
@@ -113,7 +114,7 @@ impl Entries {
         None
     }
 
-    /// `server` receives the entry. Returns whether it is new for this server.
+    /// Records that `server` receives the entry. Returns whether the entry is new to this server.
     pub(super) fn receive(&mut self, id: EntryId, server: usize) -> bool {
         let Some(entry) = self.get_mut(id) else { return false };
         let is_new = !entry.is_held_by(server);
@@ -170,8 +171,8 @@ impl Entries {
         (index + 1..).map_while(held).last()
     }
 
-    /// The leader of `leader_term` has this entry in its log. If it had another entry there before,
-    /// returns its term.
+    /// Records that the leader of `leader_term` has this entry in its log. If the leader had
+    /// another entry at that index before, returns that entry's term.
     pub(crate) fn extend_log(&mut self, leader_term: u64, id: EntryId) -> Option<u64> {
         let tip = self.tips.get(&leader_term).copied();
         if let Some(tip) = tip.filter(|tip| id.index <= tip.index) {

@@ -1,14 +1,16 @@
-//! The last telling action of a server, for the text of a failure. It names no role: a broken server
-//! may send AppendEntries as a candidate, and a lone one campaigns without a message.
+//! The last informative action of a server, for the text of a failure. The text names no role,
+//! because a broken server may send AppendEntries as a candidate, and a lone server starts
+//! elections without a message.
 
 use std::fmt;
 
 use lab_messages::{Reply, Rpc};
 
-/// The things that one incarnation of a server has done.
+/// What one incarnation of a server was last seen to do.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct LastSeen {
-    /// Its highest term, and an action with it, in words that the term continues.
+    /// The server's highest term, and an action in that term. The action is a phrase that "term N"
+    /// completes.
     action: Option<(u64, &'static str)>,
     /// The highest commit index that it has sent, or accepted for entries that it has confirmed.
     commit: u64,
@@ -63,7 +65,8 @@ impl LastSeen {
         }
     }
 
-    /// Such an action says little, so it replaces no other of the same term.
+    /// Like `act`, for an action that only shows a term. It reveals little, so it replaces no other
+    /// action of the same term.
     fn show_term(&mut self, term: u64, text: &'static str) {
         if self.action.is_none_or(|(known, _)| known < term) {
             self.action = Some((term, text));

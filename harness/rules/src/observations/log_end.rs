@@ -15,14 +15,13 @@ use crate::{Moment, seconds};
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct HeldEntry {
     pub(crate) entry: EntryId,
-    /// The term of the leader that got the acknowledgement. A server can also be this leader
-    /// itself.
+    /// The term of the leader that got the acknowledgement. The server may be that leader itself.
     pub(crate) leader_term: u64,
     pub(crate) incarnation: u32,
     reason: Reason,
     at: Duration,
-    /// The last message since then that may have made the server cut its log. It ends at an earlier
-    /// index, or its entries come from an old leader.
+    /// The last message since then that may have made the server truncate its log: one that ends at
+    /// an earlier index, or has entries from a deposed leader.
     pub(crate) older: Option<OlderMessage>,
 }
 
@@ -30,13 +29,13 @@ pub(crate) struct HeldEntry {
 pub(crate) struct OlderMessage {
     index: u64,
     at: Duration,
-    /// Its term, if that was already over. Then the message had entries, and the server must refuse
-    /// them.
+    /// The message's term, if that term was already over. Such a message had entries, and the
+    /// server must refuse them.
     old_term: Option<u64>,
 }
 
 impl HeldEntry {
-    /// The moments of `server` that the words about this entry name.
+    /// The times that the description of this entry mentions, as moments of `server`.
     pub(crate) fn moments(&self, server: usize) -> impl Iterator<Item = Moment> {
         let times = [self.at].into_iter().chain(self.older.map(|older| older.at));
         times.map(move |at| Moment::Server(server, at))
@@ -53,8 +52,8 @@ impl HeldEntry {
         )
     }
 
-    /// If only entries of an old leader explain that the server has lost this entry, returns the
-    /// last index of those.
+    /// If only entries of a deposed leader explain that the server has lost this entry, returns the
+    /// last index of those entries.
     pub(crate) fn replaced_by_old_up_to(&self) -> Option<u64> {
         self.older.filter(|older| older.old_term.is_some()).map(|older| older.index)
     }
@@ -83,7 +82,7 @@ impl fmt::Display for HeldEntry {
 pub(crate) struct LogEnd {
     acknowledged: Option<HeldEntry>,
     sent: Option<HeldEntry>,
-    /// The highest term of a leader that has sent it a message.
+    /// The highest term of a leader that has sent the server a message.
     pub(crate) last_leader: u64,
 }
 
@@ -92,7 +91,8 @@ impl LogEnd {
         self.sent = None;
     }
 
-    /// Drops an acknowledgement of old entries to a leader after `term`, which could not count it.
+    /// Forgets an acknowledgement to a leader after `term`, if it was for entries of an older term
+    /// than that leader's. The leader could not count it for a commit.
     pub(super) fn release_after(&mut self, term: u64) {
         self.acknowledged.take_if(|held| term.max(held.entry.term) < held.leader_term);
     }
@@ -107,8 +107,8 @@ impl LogEnd {
         self.acknowledged.filter(|held| held.leader_term == term)
     }
 
-    /// A leader sends a message that confirms the log up to `verified`. From now on, the server may
-    /// cut entries of other leaders. `first_entry` is the first index for which the message has an
+    /// Records a leader's message that confirms the log up to `verified`. From now on, the server
+    /// may truncate entries of other leaders. `first_entry` is the index of the message's first
     /// entry.
     pub(super) fn hear(
         &mut self,
@@ -135,8 +135,8 @@ impl LogEnd {
         }
     }
 
-    /// The server holds the log of the leader of `leader_term` up to `entry`. It can be this leader
-    /// itself.
+    /// Records that the server holds the log of the leader of `leader_term` up to `entry`. The
+    /// server may be that leader itself.
     pub(super) fn hold(
         &mut self,
         entry: EntryId,

@@ -4,6 +4,9 @@
 //! show it.** A server builds a request under its lock, but may send it later, after requests of a
 //! later term. The handler of a request knows everything that its server had shown before the
 //! request was dispatched. No check may rely on another order.
+//!
+//! A server has *shown* a term when it has put that term into a message, or returned it to the
+//! test.
 
 mod calls;
 mod cluster;

@@ -1,4 +1,5 @@
-//! Notices rare coverage points, and the triggers of leaders and clients.
+//! Notices rare coverage points (`Situation`), and the triggers (`Occasion`) that new leaders and
+//! client requests cause.
 
 use std::time::Duration;
 
@@ -10,9 +11,9 @@ use super::occasions::Occasion;
 use super::situations::Situation;
 use crate::role::Role;
 
-/// A handler that takes this long waits for a majority that it cannot reach.
+/// A client handler that takes this long is taken to wait for a majority that it cannot reach.
 const STUCK: Duration = Duration::from_millis(100);
-/// Handlers of students wait about this long at most.
+/// Students' client handlers wait about this long at most.
 const HANDLER_TIMEOUT: Duration = Duration::from_secs(2);
 
 impl Observations {
@@ -22,7 +23,7 @@ impl Observations {
         }
     }
 
-    /// `server` acts as the leader of `term` for the first time.
+    /// Records that `server` acts as the leader of `term` for the first time.
     pub(crate) fn note_new_leader(&mut self, server: usize, term: u64) {
         self.occasions.notice(Occasion::NewLeader, server);
         let has_led = self.elections.leaders().any(|(led, leader)| leader == server && led < term);
@@ -34,7 +35,7 @@ impl Observations {
         self.reach_if(has_led && waits, Situation::LeadsAgainWhileHandlerWaits);
     }
 
-    /// A request of another server is about to reach `server`.
+    /// Notes the coverage point, if any, of a peer's request that is about to reach `server`.
     pub(super) fn note_arrival(&mut self, server: usize, number: u64) {
         let Some(call) = self.calls.get(&number) else { return };
         let known = &self.servers[server];
@@ -63,7 +64,7 @@ impl Observations {
         self.situations.insert(situation);
     }
 
-    /// A request from outside the group reaches `server`.
+    /// Records that a request from outside the group reaches `server`.
     pub(crate) fn client_called(&mut self, server: usize, number: u64, is_repeated: bool) {
         self.reach_if(is_repeated, Situation::RepeatedClientRequest);
         let shown = self.servers[server].shown;

@@ -5,28 +5,28 @@ use labrt_host::oneshot::Completer;
 /// A trigger: an event of one server.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Occasion {
-    /// It asks for votes.
+    /// The server asks for votes.
     Candidacy,
-    /// It grants a vote.
+    /// The server grants a vote.
     Vote,
-    /// It acts as the leader of a new term.
+    /// The server acts as the leader of a new term.
     NewLeader,
-    /// It sends an entry that nobody has sent before.
+    /// The server sends an entry that no server has sent before.
     NewEntry,
-    /// It acknowledges entries that are new to it.
+    /// The server acknowledges entries that are new to it.
     Acknowledgement,
-    /// A majority has acknowledged more of its log.
+    /// A majority has acknowledged more of the server's log.
     Commit,
-    /// It saves a new snapshot.
+    /// The server saves a new snapshot.
     Snapshot,
-    /// It receives a snapshot.
+    /// The server receives a snapshot.
     SnapshotArrives,
-    /// A client's request reaches it while it believes that it leads.
+    /// A client's request reaches the server while the server believes that it leads.
     HandlerWaits,
 }
 
 impl Occasion {
-    /// The words after the name of the server.
+    /// Describes the trigger, in a phrase that follows the name of the server.
     pub fn words(self) -> &'static str {
         match self {
             Self::Candidacy => "asks for votes",
@@ -58,7 +58,8 @@ struct Wait {
 }
 
 impl Occasions {
-    /// `completer` will get the server of the next such trigger. Returns the number of this wait.
+    /// Begins a wait for the next such trigger, whose server `completer` will get. Returns the
+    /// number of this wait.
     pub(crate) fn begin_wait(
         &mut self,
         occasion: Occasion,

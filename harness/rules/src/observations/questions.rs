@@ -1,4 +1,4 @@
-//! The facts that a cluster may ask its observations for.
+//! The queries that `lab-cluster` runs against the observations.
 
 use std::collections::BTreeSet;
 
@@ -7,7 +7,7 @@ use super::situations::Situation;
 use crate::Violation;
 
 impl Observations {
-    /// Notes in `violation` how far the group has come.
+    /// Adds the current term and the highest sent index to `violation`.
     pub(crate) fn with_progress(&self, violation: Violation) -> Violation {
         let actor = violation.act.as_deref().and_then(|act| self.servers.get(act.server()?));
         let highest = self.servers.iter().map(|server| server.shown.term).max();
@@ -20,8 +20,8 @@ impl Observations {
         self.servers[server].is_killed
     }
 
-    /// The term and the commit index in the last AppendEntries of `leader`, if it has sent no entry of that
-    /// term.
+    /// The term and the commit index in the last AppendEntries of `leader`, if it has not yet sent
+    /// an entry of that term.
     pub fn announced_by_new_leader(&self, leader: usize) -> Option<(u64, u64)> {
         Some(self.servers[leader].announced).filter(|(term, _)| !self.entries.has_entry_of(*term))
     }

@@ -1,4 +1,4 @@
-//! Replies: what each shows of its sender, and what its receiver learns from it.
+//! Handles replies: checks what each shows about its sender, and records what its receiver learns.
 
 use lab_messages::{EntryId, Reply};
 
@@ -28,7 +28,8 @@ impl Observations {
         call.index_max = call.index_max.max(reply.index_max);
         let check = self.check_reply(who, number, &call, &reply);
         call.answered_in = self.servers[who.server].terms.shown;
-        // A granted pre-vote may only repeat the term of its request.
+        // Only a refused pre-vote shows the voter's term. A granted one may just echo the term of
+        // its request.
         if matches!(call.content, Content::PreVote) && reply.vote_granted == Some(false) {
             call.answered_in = call.answered_in.max(reply.term.unwrap_or_default());
         }
@@ -64,7 +65,7 @@ impl Observations {
         self.servers[server].commit.answer(number, reply.success == Some(true));
         let is_yes = reply.vote_granted.or(reply.success) == Some(true);
         if self.servers[server].is_killed && !is_yes {
-            return Ok(()); // It may refuse everything, with any term.
+            return Ok(()); // A killed server may refuse everything, with any term.
         }
         let mut term = reply.term.unwrap_or_default();
         if self.hides_term(server, call, term, is_yes) {
@@ -101,8 +102,8 @@ impl Observations {
             Content::Snapshot { .. } if call.term < term => Ok(()),
             Content::Snapshot { is_whole, .. } => {
                 self.servers[server].known_state.act(Role::Follower, call.term);
-                // The reply to one piece does not say whether the earlier pieces had arrived. A reply
-                // with the old term may mean that the server has only adopted the new one.
+                // The reply to one piece does not show whether the earlier pieces have arrived. A
+                // reply with the old term may mean that the server has only adopted the new one.
                 if !is_whole || term < call.term || reply.success == Some(false) {
                     return Ok(());
                 }
@@ -152,7 +153,8 @@ impl Observations {
         known.known_state.refusals = Refusals::default();
         self.check_term_not_over(server, call, Breach::STALE_LEADER_ACCEPTED, "the entries")?;
         if call.term < call.arrival.log_end.last_leader && 1 < self.servers[server].incarnation {
-            // It has forgotten a later term without a promise, so this leader may replace its entries.
+            // The server has forgotten a later term in which it had promised nothing, so this
+            // leader may replace its entries.
             self.servers[server].log_end.release_after(call.term);
         }
         if self.coverage.is_whole() {
@@ -177,7 +179,7 @@ impl Observations {
         self.counted(server, call, named)
     }
 
-    /// `server` has told the leader that it holds the entries of the message.
+    /// Records that `server` has acknowledged the entries or the snapshot of `call`.
     fn acknowledged(&mut self, server: usize, call: &OpenCall) -> Check {
         let Some(last) = call.confirmed_entry() else { return Ok(()) };
         if call.arrival.saves.is_some() {
@@ -192,8 +194,7 @@ impl Observations {
         self.counted(server, call, last.index)
     }
 
-    /// `server` has sent a reply that lets the leader count it as a holder of its log up to
-    /// `index`.
+    /// Records that the leader may count `server` as a holder of its log up to `index`.
     fn counted(&mut self, server: usize, call: &OpenCall, index: u64) -> Check {
         if !self.has_fixed_voters {
             return Ok(());
@@ -211,8 +212,9 @@ impl Observations {
         Ok(())
     }
 
-    /// `server` sends a message that the paper does not have, with numbers up to `index_max`. It may
-    /// tell its leader in that way how much of the log it holds. `term` is 0 if the message has none.
+    /// Treats a message that the paper does not have as a possible acknowledgement: `server` may
+    /// use its numbers, up to `index_max`, to tell the leader how much of the log it holds. `term`
+    /// is 0 if the message has none.
     pub(super) fn may_acknowledge(&mut self, server: usize, term: u64, index_max: u64) {
         let commit = &self.servers[server].commit;
         let leader_term = commit.leader_term();
@@ -220,7 +222,7 @@ impl Observations {
         if term <= leader_term
             && let Some(leader) = self.elections.leader(leader_term)
         {
-            // A contradiction only shows that the message was no acknowledgement.
+            // Ignore a violation: it would only show that the message was not an acknowledgement.
             let _ = self.counted(server, &OpenCall::of_leader(leader, leader_term), index);
         }
     }
@@ -249,7 +251,7 @@ impl Observations {
         if may_be_outdated { Ok(()) } else { self.check_refusal(server, call, prev) }
     }
 
-    /// A reply arrives, and the caller continues.
+    /// Records that a reply has reached its caller.
     pub(crate) fn delivered(&mut self, number: u64) {
         if let Some(call) = self.calls.get(&number) {
             let caller = call.from;
@@ -278,7 +280,7 @@ impl Observations {
         self.over(number);
     }
 
-    /// Notes the reply if it is a success for an earlier term in which the caller led, too.
+    /// Notes the reply as late if it is a success for an earlier term, and the caller leads again.
     fn note_late_reply(&mut self, number: u64) {
         let Some(call) = self.calls.get(&number) else { return };
         let caller = &mut self.servers[call.from];
@@ -299,8 +301,8 @@ impl Observations {
         }
     }
 
-    /// A reply may have told `server` a commit index up to `index_max`. Some servers send it to
-    /// candidates that they refuse.
+    /// Records that a message may have told `server` a commit index up to `index_max`. For example,
+    /// some servers send theirs to candidates that they refuse.
     pub(super) fn learn_commit_index(&mut self, server: usize, index_max: u64) {
         let index_max = index_max.min(self.committed.max);
         // Two logs are the same up to each entry that both have.
@@ -315,7 +317,7 @@ impl Observations {
         commit.raise(common.unwrap_or_default());
     }
 
-    /// A message has arrived, or will never arrive.
+    /// Records that the caller has its reply, or will never get one.
     pub(crate) fn over(&mut self, number: u64) {
         if let Some(call) = self.calls.get_mut(&number) {
             call.is_over = true;
@@ -325,7 +327,7 @@ impl Observations {
         }
     }
 
-    /// Forgets a call that is over, if none of its handlers runs.
+    /// Forgets a call that is over, if none of its handlers still runs.
     pub(crate) fn settle(&mut self, number: u64) {
         if self.calls.get(&number).is_some_and(|call| call.is_over && call.running == 0) {
             self.calls.remove(&number);

@@ -1,4 +1,4 @@
-//! Requests: what each shows of its sender, and what its receiver learns from it.
+//! Handles requests: checks what each shows about its sender, and records what its receiver learns.
 
 use lab_messages::{AppendArgs, EntryId, Fields, Reach, Request, Rpc, SnapshotArgs};
 
@@ -12,7 +12,7 @@ use crate::role::Role;
 use crate::{Act, Breach, Check};
 
 impl Observations {
-    /// `who` sends a request to another server.
+    /// Records and checks a request that `who` sends to another server.
     pub(crate) fn sent(
         &mut self,
         who: ServerIncarnation,
@@ -132,7 +132,8 @@ impl Observations {
         self.check_leader(term, who, "it sent InstallSnapshot")?;
         self.check_sent_snapshot(server, args)?;
         if self.coverage.is_whole() {
-            // The commit index may be right, and only the index of the snapshot wrong.
+            // This proves no rule: the commit index may be right, and only the index of the
+            // snapshot wrong.
             self.check_commit_index(server, term, args.last.index, "a snapshot up to index")
                 .map_err(|violation| violation.unproven_if(true))
         } else {
@@ -152,15 +153,15 @@ impl Observations {
         args.is_whole.unwrap_or_else(is_known).then_some(data)
     }
 
-    /// `server` holds the log of the leader of `leader_term` up to `entry`. It can be this leader
-    /// itself.
+    /// Records that `server` holds the log of the leader of `leader_term` up to `entry`. The server
+    /// may be that leader itself.
     pub(super) fn hold(&mut self, server: usize, entry: EntryId, leader_term: u64, reason: Reason) {
         let at = self.at;
         let known = &mut self.servers[server];
         known.log_end.hold(entry, leader_term, reason, known.incarnation, at);
     }
 
-    /// A request arrives at `server`, for the first time or again.
+    /// Records that a request arrives at `server`, for the first time or again.
     pub(crate) fn dispatched(&mut self, server: usize, number: u64) {
         self.note_arrival(server, number);
         let Some(call) = self.calls.get_mut(&number) else { return };
@@ -228,8 +229,8 @@ impl Observations {
         }
     }
 
-    /// A vote request may tell `server` a commit index in an additional field. A Raft whose steps take
-    /// effect when they are applied needs that to elect a leader.
+    /// Records a commit index that a vote request may tell `server` in an additional field. A Raft
+    /// whose configuration changes take effect when they are applied needs that to elect a leader.
     pub(crate) fn learn_from_candidate(&mut self, server: usize, number: u64, request: &[u8]) {
         let content = self.calls.get(&number).map(|call| &call.content);
         if let Some(Content::Vote { .. } | Content::PreVote) = content {
@@ -237,8 +238,8 @@ impl Observations {
         }
     }
 
-    /// A request arrives again, or a scenario sends one in the name of server `from`. The first
-    /// call may be forgotten already.
+    /// Records a request that arrives again, or that a scenario sends in the name of server `from`.
+    /// The original call may already be forgotten.
     pub(crate) fn duplicate(&mut self, to: usize, from: usize, number: u64, request: &Request<'_>) {
         if self.calls.contains_key(&number) {
             return self.dispatched(to, number);

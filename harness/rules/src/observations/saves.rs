@@ -1,16 +1,17 @@
-//! The saves of each server.
+//! Counts the saves of a server, so that the checks can tell whether it saved before it replied.
 
 use labapi::SaveChange;
 
 /// The saves of a server, and its last snapshot.
 #[derive(Clone, Copy, Debug, Default)]
 pub(crate) struct SavedState {
-    /// The number of saves that changed something. A save of the same state keeps no promise.
+    /// The number of saves that changed something. Saving the same state again persists nothing
+    /// new.
     pub(crate) count: u64,
-    /// The number of those that changed the snapshot.
+    /// The number of saves that changed the snapshot.
     pub(crate) snapshot_count: u64,
     pub(crate) snapshot_bytes: usize,
-    /// The last index of the snapshot, if the service has named it; else 0.
+    /// The last index of the snapshot, if the service has reported it; else 0.
     pub(crate) snapshot_index: u64,
 }
 

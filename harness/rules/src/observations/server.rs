@@ -17,9 +17,9 @@ pub(crate) struct Server {
     pub(crate) incarnation: u32,
     /// Whether the scenario has called `kill` in this incarnation.
     pub(crate) is_killed: bool,
-    /// The calls of clients that it handles as a leader, each with its beginning.
+    /// The client calls that the server is handling as a leader, each with its start time.
     pub(super) handlers: Vec<(u64, Duration)>,
-    /// When the last of those began that took long.
+    /// The start time of the last such call that took long.
     pub(super) last_stuck_handler: Option<Duration>,
     pub(crate) terms: Terms,
     pub(crate) log_end: LogEnd,
@@ -27,8 +27,8 @@ pub(crate) struct Server {
     pub(crate) saved: SavedState,
     /// The last index of the snapshot with which this incarnation began; 0 if none is known.
     pub(crate) first_snapshot: u64,
-    /// The commands that `start` of this server got, each with the number of successes before. The
-    /// list is long, but rarely searched.
+    /// The commands that `start` of this server got, each with the value of `successes` at that
+    /// time. The list is long, but rarely searched.
     pub(crate) started: Vec<(Arc<[u8]>, u64)>,
     /// How many of its AppendEntries and snapshots were accepted, as far as it knows.
     pub(crate) successes: u64,
@@ -39,30 +39,33 @@ pub(crate) struct Server {
     /// The last indexes of the snapshots that leaders have sent to this server, and that have
     /// arrived.
     pub(crate) snapshots_sent: BTreeSet<u64>,
-    /// The last term in which it campaigned after a crash, although it had been in that term before. So
-    /// it has forgotten the term.
+    /// The last term in which the server started an election after a crash, although it had been in
+    /// that term before. Such a server has forgotten its term.
     pub(crate) stood_again: Option<u64>,
     /// Whether it has refused a candidate with an older log, although its vote was free.
     pub(crate) has_refused_older_log: bool,
-    /// The last term in which it got a late reply as a leader: a success, for an earlier term.
+    /// A success for a request of an earlier term, from the last term in which the server got one
+    /// as a leader.
     pub(crate) late_reply: Option<LateReply>,
     /// The last vote that it got for an earlier term than its own.
     pub(crate) late_vote: Option<LateReply>,
     /// The highest term and additional number in an AppendEntries that has reached it.
     pub(super) newest_extra_number: (u64, u64),
-    /// Its log, if it was too short for the last request that it refused.
+    /// The end of the server's log, if that log was too short for the last request that it refused.
     pub(super) short_log: Option<ShortLog>,
-    /// It has sent or received entries for all indexes up to this one, so a search can begin here.
+    /// The server has sent or received entries for all indexes up to this one, so a search for the
+    /// end of its log can begin here.
     pub(super) reached_min: u64,
-    /// The server refused entries, because its log ended before them. Then the leader sent entries
-    /// that begin before this end. These are the last index of the log, and the index after which
-    /// the leader's entries begin.
+    /// Set if the server refused entries because its log was too short, and the leader then went
+    /// back further than necessary. Holds the last index of the log, and the leader's previous
+    /// index.
     pub(crate) sent_too_much: Option<(u64, u64)>,
     /// The term and the commit index in its last AppendEntries.
     pub(crate) announced: (u64, u64),
     pub(super) known_state: KnownState,
-    /// Its state for the text and the picture of a failure, and to notice late replies. Unlike the
-    /// known state, it stays after a crash. The checks of terms use `terms.shown`, not `shown.term`.
+    /// The server's state for the text and the picture of a failure, and for noticing late replies.
+    /// Unlike `known_state`, it survives a crash. The checks of terms use `terms.shown`, not
+    /// `shown.term`.
     pub(crate) shown: ShownState,
 }
 
@@ -85,7 +88,7 @@ pub(super) struct ShortLog {
 /// A success or a vote for a request of an earlier term.
 #[derive(Clone, Copy, Debug, Default)]
 pub(crate) struct LateReply {
-    /// The term of its receiver when the reply came.
+    /// The term that the receiver was in when the reply arrived.
     pub(crate) led: u64,
     pub(crate) from: usize,
     pub(crate) index: u64,
@@ -135,7 +138,7 @@ pub(crate) struct KnownState {
     pub(crate) refusals: Refusals,
     /// The last index of its saved snapshot, if that is known; 0 if there is none.
     pub(crate) snapshot: u64,
-    /// The highest term of all servers that it has heard from.
+    /// The highest term of any server that this server has heard from.
     pub(crate) met: u64,
 }
 
@@ -148,7 +151,8 @@ pub(crate) struct Refusals {
 }
 
 impl KnownState {
-    /// The server acts as `role` in `term`. Messages of earlier terms may come later.
+    /// Records that the server acts as `role` in `term`. An earlier term is ignored, because its
+    /// messages may leave late.
     pub(super) fn act(&mut self, role: Role, term: u64) {
         if self.term <= term {
             self.role = Some(role);
@@ -156,7 +160,7 @@ impl KnownState {
         }
     }
 
-    /// The server refuses its leader's entries after `prev_log_index`.
+    /// Records that the server refuses its leader's entries after `prev_log_index`.
     pub(super) fn refuse(&mut self, prev_log_index: u64) {
         let Refusals { after, count } = self.refusals;
         self.refusals = if count == 0 || prev_log_index < after {

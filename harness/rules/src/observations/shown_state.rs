@@ -1,5 +1,5 @@
-//! The state of a server, as its own messages and answers show it. Its role is inferred, so
-//! the text of a failure prints only `seen`.
+//! The state of a server, as its own messages and answers show it. The role is only inferred, so
+//! the text of a failure prints only the field `seen`.
 
 use lab_messages::{Reply, Rpc};
 
@@ -20,7 +20,8 @@ pub struct ShownState {
 }
 
 impl ShownState {
-    /// The server acts as `role` in `term`. A message of an earlier term may come later.
+    /// Records that the server acts as `role` in `term`. An earlier term is ignored, because its
+    /// messages may leave late.
     pub fn act(&mut self, role: Role, term: u64) {
         if self.term <= term {
             self.role = role;
@@ -28,21 +29,22 @@ impl ShownState {
         }
     }
 
-    /// The server shows `term`. It follows in each new term, until it does something else.
+    /// Records that the server shows `term`. In each new term it counts as a follower, until it
+    /// acts otherwise.
     pub(crate) fn show_term(&mut self, term: u64) {
         if self.term < term {
             self.act(Role::Follower, term);
         }
     }
 
-    /// The server shows that it does not lead. In lab 5, a leader can step down within its term.
+    /// Records that the server does not lead. In lab 5, a leader can step down within its term.
     pub fn deny_leading(&mut self) {
         if self.role == Role::Leader {
             self.role = Role::Follower;
         }
     }
 
-    /// The server has returned this state to the harness.
+    /// Records that the server has returned this state to the harness.
     pub fn tell(&mut self, state: labapi::State) {
         self.seen.tell(state);
         if state.is_leader {
@@ -52,14 +54,14 @@ impl ShownState {
         }
     }
 
-    /// The server starts again, with a snapshot up to `snapshot`.
+    /// Records that the server restarts, with a snapshot up to index `snapshot`.
     pub fn restart(&mut self, snapshot: u64) {
         self.seen = LastSeen::default();
         self.role = Role::Follower;
         self.commit = snapshot;
     }
 
-    /// The server sends this request.
+    /// Records that the server sends this request.
     pub fn ask(&mut self, request: Rpc) {
         self.seen.ask(request);
         match request {
@@ -73,7 +75,7 @@ impl ShownState {
         }
     }
 
-    /// The server sends this reply.
+    /// Records that the server sends this reply.
     pub fn answer(&mut self, request: Rpc, reply: &Reply) {
         self.seen.answer(request, reply);
         let Some(asked) = request.term() else { return };

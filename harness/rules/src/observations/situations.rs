@@ -1,4 +1,5 @@
-//! Rare coverage points that a run can reach. A randomized test is only as good as these are common.
+//! Rare coverage points that a run can reach. A randomized test finds a bug only if its runs reach
+//! these points often enough.
 //!
 //! This list is frozen: it stays because `lab-harness` exports it. Define a new coverage point in
 //! `lab_record::coverage`, and measure it in `lab-coverage`.

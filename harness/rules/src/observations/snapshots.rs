@@ -1,4 +1,5 @@
-//! The snapshots of the services.
+//! The snapshots that the services have made, so that the checks can recognize them in messages and
+//! saves.
 
 /// The service that makes the snapshots of a cluster.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

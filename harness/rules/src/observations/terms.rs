@@ -15,11 +15,12 @@ pub(crate) enum Binding {
 
 #[derive(Clone, Copy, Default)]
 pub(crate) struct Terms {
-    /// The highest term that it has shown, and when and how.
+    /// The highest term that the server has shown, in a message or to the test. The next two fields
+    /// give when and how.
     pub(crate) shown: u64,
     pub(crate) shown_at: Duration,
     pub(crate) how: &'static str,
-    /// The same for its promises alone.
+    /// The highest term that the server has sent in a `Binding::Promise`, and when and how.
     promised: (u64, Duration, &'static str),
     /// The highest term of its promises before its current incarnation.
     pub(crate) before_this_incarnation: u64,
@@ -29,9 +30,10 @@ pub(crate) struct Terms {
     sent_count: u64,
     /// How many of these it first sent in a promise.
     promised_count: u64,
-    /// The highest term that it received, and the number of its saves before that.
+    /// The highest term that the server has received, and its number of saves before that.
     heard: (u64, u64),
-    /// The highest term of all servers that it has heard from, whatever their messages said.
+    /// The highest term of any server that this server has heard from, whatever term their messages
+    /// carried.
     pub(crate) met: u64,
     /// The highest term that it returned to the harness.
     returned: u64,
@@ -45,7 +47,7 @@ impl Terms {
         self.before_this_incarnation = self.shown;
     }
 
-    /// The server receives a term. `saves` is the number of its saves so far.
+    /// Records that the server receives a term. `saves` is the number of its saves so far.
     pub(super) fn hear(&mut self, term: u64, saves: u64) {
         self.met = self.met.max(term);
         if self.heard.0 < term {
@@ -53,8 +55,9 @@ impl Terms {
         }
     }
 
-    /// The server sends `term` to others. Returns the number of saves that this needs, if it needs
-    /// any. One save may be enough for several requests.
+    /// Records that the server sends `term` to others. If the term is new, returns how many saves
+    /// the server must have made by now. Returns `None` if no further save is needed: one save may
+    /// be enough for several requests.
     pub(crate) fn show(
         &mut self,
         term: u64,
@@ -86,18 +89,20 @@ impl Terms {
         Some(self.promised_count)
     }
 
-    /// The lowest term that it may return to the harness now. Some servers return a copy that they
-    /// update later. Under the real clock, the thread that updates it may have to wait for a core.
+    /// The lowest term that the server may return to the harness now. Some servers return a copy
+    /// that they update later. Under the real clock, the updating thread may have to wait for a
+    /// core.
     pub(crate) fn returned_min(&self, now: Duration) -> u64 {
         let lag = Duration::from_millis(if clock() == Some(Clock::Real) { 1000 } else { 100 });
         if self.shown_at + lag < now { self.shown } else { self.returned }
     }
 
-    /// The server has returned `term` to the harness.
+    /// Records that the server has returned `term` to the harness.
     pub(super) fn tell(&mut self, term: u64, at: Duration) {
         self.returned = self.returned.max(term);
         if self.shown < term {
-            // A server may do this before it saves the term, because the harness is no server.
+            // No save is required: a server may return an unsaved term, because the harness is not
+            // a peer.
             self.shown = term;
             self.shown_at = at;
             self.how = "what it told the test";

@@ -1,4 +1,4 @@
-//! Acknowledgements are correct, saved, and stay true.
+//! Tests the checks of acknowledgements: they must be correct, saved, and stay true.
 
 use super::{History, SnapshotSource};
 use crate::Breach;

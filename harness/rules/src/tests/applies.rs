@@ -1,4 +1,5 @@
-//! Servers apply only entries that they received, and that they can know to be committed.
+//! Tests the checks of applied entries: a server applies only entries that it has received, and
+//! that it can know to be committed.
 
 use std::sync::Arc;
 
@@ -55,7 +56,7 @@ fn applying_before_a_majority_holds_it_is_named() {
     h.breaks(Breach::COMMIT_UNACKNOWLEDGED);
 }
 
-/// No count of copies can be wrong here, because there was nothing to count.
+/// The leader cannot have miscounted replicas here, because it had no acknowledgement to count.
 #[test]
 fn a_leader_that_applies_a_command_before_any_acknowledgement_is_named() {
     let mut h = History::of(3);

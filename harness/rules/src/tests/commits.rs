@@ -1,4 +1,5 @@
-//! Commit indexes follow from acknowledgements, and later leaders have all committed entries.
+//! Tests the checks of commits: commit indexes follow from acknowledgements, and later leaders have
+//! all committed entries.
 
 use serde::Serialize;
 
@@ -33,7 +34,8 @@ struct ReplyWithMatch {
     match_index: u64,
 }
 
-/// The reply to a heartbeat arrives before the reply to the entries, and names them.
+/// The reply to a heartbeat arrives before the reply to the entries, and its match index covers
+/// them.
 fn named_by_the_reply_to_a_heartbeat(delivered: bool) -> History {
     let mut h = History::of(3);
     h.elect(0, 1, (0, 0), &[1]);

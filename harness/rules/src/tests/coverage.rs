@@ -1,4 +1,4 @@
-//! Messages that cannot be read are reported, and no check relies on them.
+//! Tests that unreadable messages are reported, and that no check relies on them.
 
 use serde::Serialize;
 

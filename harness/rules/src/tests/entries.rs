@@ -1,4 +1,4 @@
-//! An index and a term identify one entry, and leaders only append.
+//! Tests the checks of entries: an index and a term identify one entry, and leaders only append.
 
 use super::{AppendArgs, Entry, History, command};
 use crate::Breach;

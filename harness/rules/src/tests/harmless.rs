@@ -1,4 +1,5 @@
-//! Acts that look like a latent violation and cannot lead to harm, each next to the one that can.
+//! Tests histories that look like a latent violation but cannot lead to harm, each next to a
+//! similar history that can.
 
 use super::History;
 use crate::Breach;

@@ -1,4 +1,4 @@
-//! Votes and candidacies match the end of a server's own log.
+//! Tests that a server's votes and candidacies must match the end of its own log.
 
 use super::History;
 use crate::Breach;

@@ -1,4 +1,4 @@
-//! Snapshots match their index, in messages and in the saved state.
+//! Tests the checks of snapshots: a snapshot matches its index, in messages and in the saved state.
 
 use super::{History, SnapshotSource};
 use crate::Breach;

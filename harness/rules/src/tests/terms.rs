@@ -1,4 +1,5 @@
-//! Terms never fall, even after a crash, and replies have the current term.
+//! Tests the checks of terms: they never fall, even after a crash, and replies have the current
+//! term.
 
 use super::{AppendReply, History, VoteReply};
 use crate::Breach;

@@ -1,4 +1,5 @@
-//! A leader may send an entry before it saves it, and lose it in a crash. Thesis §10.2.1.
+//! Tests that a leader may send an entry before it saves it, and lose it in a crash. Thesis
+//! §10.2.1.
 
 use super::History;
 use crate::Breach;

@@ -1,5 +1,5 @@
-//! The history of the voters accepts each safe path to a target configuration. The other checks count no
-//! fixed majority then.
+//! Tests that `VoterHistory` accepts each safe path to a target configuration, and that the other
+//! checks count no fixed majority if the voters can change.
 
 use std::time::Duration;
 
@@ -9,18 +9,18 @@ use super::History;
 use crate::voters::{ServerSet, can_commit_alone};
 use crate::{Breach, Check, SnapshotSource, VoterHistory, VotersAnswer};
 
-/// "012" is three servers.
+/// Parses a set of servers: "012" is servers 0, 1 and 2.
 fn set(digits: &str) -> ServerSet {
     digits.bytes().map(|digit| usize::from(digit - b'0')).collect()
 }
 
-/// "012+345" is a joint state.
+/// Makes an answer of `voters_at`. In `sets`, "012+345" is a joint configuration.
 fn answer(index: u64, sets: &str) -> VotersAnswer {
     let voters = Voters { sets: sets.split('+').map(set).collect() };
     VotersAnswer { server: 1, index, voters, at: Duration::ZERO }
 }
 
-/// `way` has the voters at each index from 0.
+/// Records and checks a series of answers. `way` has the voters at each index from 0.
 fn walk(targets: &str, way: &str) -> (VoterHistory, Check) {
     let mut steps = way.split(' ');
     let mut history = VoterHistory::new(7, set(steps.next().expect("founders")));

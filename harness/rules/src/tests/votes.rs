@@ -1,4 +1,5 @@
-//! A server has one vote in each term, and each term has one leader with a majority.
+//! Tests the checks of votes: a server has one vote in each term, and each term has one leader with
+//! a majority.
 
 use std::time::Duration;
 
@@ -282,7 +283,7 @@ fn three_lost_elections(candidates: &[usize], last: (u64, u64)) -> Option<Breach
     lost_elections(candidates, last, 2)
 }
 
-/// The same if each candidate sends this number of requests.
+/// Like `three_lost_elections`, but each candidate sends this number of requests.
 fn lost_elections(candidates: &[usize], last: (u64, u64), requests: u64) -> Option<Breach> {
     let mut h = History::of(3);
     h.elect(0, 1, (0, 0), &[2]);
