@@ -1,5 +1,5 @@
 //! Faults that last through all steps of a run. Some bugs need a slow thread or a lost message at
-//! the very moment of another fault, and two steps seldom meet that closely.
+//! the same moment as another fault, and two separate steps rarely coincide that closely.
 
 use std::time::Duration;
 
@@ -11,10 +11,11 @@ use crate::draw::{Random, pick};
 /// The lasting faults of a run. Most runs have none.
 #[derive(Clone, Copy, Debug)]
 pub struct Conditions {
-    /// The stalls of all servers.
+    /// Thread stalls that affect all servers.
     pub(crate) stalls: Option<Stalls>,
     pub(crate) loss: Option<Loss>,
-    /// How long they go on after the other faults, while the servers catch up.
+    /// How long the lasting faults continue after the others have ended, while the servers catch
+    /// up.
     pub(crate) aftermath: Duration,
 }
 
@@ -24,7 +25,8 @@ pub(crate) struct Loss {
     pub(crate) delays_replies: bool,
 }
 
-/// How rare stalls are, and the longest in milliseconds. With many long ones, nothing else happens.
+/// The choices of stalls: one in how many operations stalls, and the longest stall in milliseconds.
+/// Long stalls are rarer, because many of them would stop all progress.
 const STALLS: &[(u32, u64)] = &[(2, 5), (2, 30), (8, 30), (4, 150), (4, 600), (16, 1000)];
 
 impl Conditions {

@@ -1,4 +1,4 @@
-//! Messages that arrive late: they are caught for a while, and released at a chosen moment.
+//! Delays messages: holds them for a while, and releases them at a chosen moment.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -17,18 +17,20 @@ use crate::draw::{Random, millis_up_to, pick};
 /// Messages wait at most this long for the trigger that releases them.
 const OCCASION_LIMIT: Duration = Duration::from_secs(4);
 
-/// When late messages arrive. They do most harm when their receiver has just moved on.
+/// When held messages are released. They do most harm when their receiver has just changed state.
 #[derive(Clone, Copy)]
 pub(crate) struct Release {
     after: Duration,
-    /// Then they also wait for this trigger of `server`, and for `reaction`.
+    /// A trigger of `server` to wait for once `after` has passed. The release follows `reaction`
+    /// later.
     occasion: Option<Occasion>,
     server: usize,
     reaction: Duration,
 }
 
 impl Release {
-    /// A moment at least `earliest` from now, which may depend on one of these triggers of `server`.
+    /// Draws a release at least `earliest` from now. It may also wait for one of the `occasions` at
+    /// `server`.
     pub(crate) fn draw(
         random: &mut Random,
         earliest: Duration,
@@ -52,12 +54,13 @@ impl Release {
     }
 }
 
-/// The messages that are on their way late.
+/// The holds that delay messages. A background thread ends each one, unless `release_all` does so
+/// first.
 #[derive(Default)]
 pub(crate) struct Delays(Vec<Arc<Mutex<Option<Hold>>>>);
 
 impl Delays {
-    /// Catches the messages for which `is_late` is true during the next `window`.
+    /// Holds the messages that match `is_late` during the next `window`, until `release`.
     pub(crate) fn add<K: GroupKind>(
         &mut self,
         group: &Group<K>,
@@ -100,7 +103,7 @@ pub(crate) fn hold_time(random: &mut Random) -> Duration {
     Duration::from_millis(random.random_range(0..most))
 }
 
-/// Releases the held messages, without the lock.
+/// Ends the hold. The mutex is unlocked before the held messages are released.
 fn end(hold: &Mutex<Option<Hold>>) {
     let ended = hold.lock().take();
     drop(ended);

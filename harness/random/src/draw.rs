@@ -1,29 +1,30 @@
-//! Ways to draw values.
+//! Helpers for random choices.
 
 use std::time::Duration;
 
 use rand::RngExt;
 
-/// The generator of randomized tests. It gives the same numbers in every version.
+/// The random number generator of randomized tests. A seed gives the same numbers in every version.
 pub type Random = rand::rngs::ChaCha8Rng;
 
-/// One of the `choices`. A choice that is listed twice is twice as likely.
+/// Picks one of the `choices` at random. A choice that is listed twice is twice as likely.
 pub fn pick<T: Copy>(random: &mut Random, choices: &[T]) -> T {
     choices[random.random_range(0..choices.len())]
 }
 
-/// A time up to `most` milliseconds. Each order of magnitude from a millisecond on is about as likely.
+/// Draws a duration of up to `most` milliseconds. Each order of magnitude above a millisecond is
+/// about equally likely.
 pub fn millis_up_to(random: &mut Random, most: u64) -> Duration {
     let halvings = random.random_range(0..=most.max(1).ilog2() / 2) * 2;
     Duration::from_micros(random.random_range(0..=(1000 * most) >> halvings))
 }
 
-/// `count` of the `choices`, some perhaps more than once.
+/// Picks `count` of the `choices`, with replacement.
 pub(crate) fn some<T: Copy>(random: &mut Random, choices: &[T], count: usize) -> Vec<T> {
     (0..count).map(|_| pick(random, choices)).collect()
 }
 
-/// Another server than `server` of `count`, unless there is only one.
+/// Picks one of `count` servers other than `server`. Returns `server` if it is the only one.
 pub(crate) fn other_than(random: &mut Random, server: usize, count: usize) -> usize {
     (server + random.random_range(1..count.max(2))) % count
 }

@@ -1,10 +1,12 @@
-//! Tries to turn a latent violation into harm.
+//! Tries to turn a latent violation, such as a vote that was not persisted, into an observable
+//! failure.
 //!
-//! Raft is safe because any two majorities share a server, which keeps its promises. So the server with
-//! the violation becomes the only link between two majorities. It works with one side, may crash, and
-//! then joins the other. If it has broken a promise, both sides elect a leader or commit an entry.
+//! Raft is safe because any two majorities share a server, which keeps its promises. So this module
+//! makes the offending server the only link between two majorities. That server works with one
+//! side, may crash, and then joins the other. If it has broken a promise, both sides elect a leader
+//! or commit an entry.
 //!
-//! Nothing has to succeed here, so only a violation of safety fails the run.
+//! No progress is required here, so only a safety violation fails the run.
 
 use std::time::Duration;
 
@@ -18,10 +20,11 @@ use crate::draw::{Random, pick};
 const ROUNDS: usize = 8;
 /// The time for one side to elect a leader.
 const ELECTION_TIMEOUT: Duration = Duration::from_secs(2);
-/// No round begins later, so the test stays within its time limit.
+/// No round begins after this time, so that the test stays within its time limit.
 const END: Duration = Duration::from_secs(90);
 
-/// Does nothing unless the run has had a latent violation. Call it last: it leaves its faults behind.
+/// Tries to turn the run's latent violations into harm, and does nothing if there were none. Call
+/// it last, because it does not heal its faults.
 pub fn escalate(cluster: &Cluster) {
     let culprits = cluster.referee().note(|notes| {
         let latent = notes.warnings.iter().filter(|it| it.breach.severity == Severity::Hazard);
@@ -54,10 +57,11 @@ fn switch_sides(cluster: &Cluster, shared: &[usize], sides: [&[usize]; 2], rando
         .for_each(|server| cluster.start_server(server));
     cluster.connect_only(&cluster.everyone());
     cluster.sleep_ms(1000);
-    // So both sides begin in the same term, and without a leader.
+    // After this crash, both sides begin in the same term and without a leader.
     cluster.describe_phase("all servers crash");
     cluster.all().for_each(|server| cluster.crash(server));
-    // A second vote needs a log that has not grown since the first one.
+    // Half of the rounds have no commands: a server votes twice only if its log has not grown since
+    // the first vote.
     let has_commands = random.random_bool(0.5);
     for side in sides.iter().cycle().take(if has_commands { 4 } else { 2 }) {
         let mut majority = [shared, side].concat();
@@ -82,5 +86,5 @@ fn switch_sides(cluster: &Cluster, shared: &[usize], sides: [&[usize]; 2], rando
             cluster.sleep_ms(pick(random, &[0, 10, 300]));
         }
     }
-    cluster.sleep_ms(20); // The last messages still arrive.
+    cluster.sleep_ms(20); // Lets the last messages arrive.
 }

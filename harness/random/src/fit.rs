@@ -1,4 +1,5 @@
-//! How a request of a history fits the server that gets it. A history prefers the rare fits.
+//! Classifies a request by how it compares with the receiver's term and log. The history generator
+//! favours the rare classes.
 
 use std::cmp::Ordering;
 
@@ -12,23 +13,25 @@ pub(crate) enum Fit {
         last_term: Ordering,
         last_index: Ordering,
     },
-    /// A request of a former leader.
+    /// A request from a leader whose term is lower than the receiver's.
     Stale,
     Entries {
         is_snapshot: bool,
         is_new_term: bool,
-        /// Whether the log has the entry before the first one, and the last one.
+        /// Whether the log has the entry before the request's first one (`has_prev`), and the
+        /// request's last one (`has_last`).
         has_prev: bool,
         has_last: bool,
-        /// The last index of the request against that of the log.
+        /// The request's last index, compared with the log's.
         last_index: Ordering,
-        /// The terms of the first two entries that differ.
+        /// The leader's term compared with the receiver's, at the first index where their logs
+        /// differ.
         conflict: Option<Ordering>,
     },
 }
 
 impl Fit {
-    /// The server is in `term`, and has `log`.
+    /// Classifies `request` for a receiver that is in `term` and has `log`.
     pub(crate) fn of(request: Request, leaders: &[Leader], term: u64, log: &[u64]) -> Self {
         let (leader, prev, last) = match request {
             Request::Vote { term: asked, last, .. } => {

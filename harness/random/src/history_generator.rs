@@ -10,7 +10,7 @@ use crate::history::{
     Event, History, Leader, Log, PEERS, Request, TERM_GAP, common_length, entry_at,
 };
 
-/// A history takes the rarest of this many ways to go on.
+/// Each step of a history is the rarest of this many random continuations.
 const WAYS: usize = 5;
 
 /// How likely each kind of event is in one history.
@@ -33,21 +33,23 @@ struct Generator {
     history: History,
     term: u64,
     committed: Log,
-    /// All requests so far, also those that have not arrived.
+    /// All requests so far, including those that have not arrived.
     sent: Vec<Request>,
-    /// The log that the server would have by Figure 2. Leaders aim at it.
+    /// The log that the server would have according to Figure 2. Leaders choose the indexes of
+    /// their requests relative to it.
     follower: Log,
     follower_term: u64,
-    /// The server may have begun a term of its own, and would refuse the last leader.
+    /// Whether the server may have started a term of its own, and would then reject the last
+    /// leader.
     is_election_due: bool,
-    /// The server gets no request for now.
+    /// Whether requests to the server are currently dropped.
     is_absent: bool,
-    /// How the last request that has arrived has fitted the server.
+    /// The class of the last request that arrived.
     fit: Option<Fit>,
 }
 
 impl History {
-    /// About `count` events after the committed log `base`. The server is in `term`.
+    /// Draws about `count` events for a server that is in `term` and has the committed log `base`.
     pub(crate) fn draw(
         random: &mut Random,
         base: &Log,
@@ -97,7 +99,7 @@ impl Generator {
         self.random.random_bool(odds)
     }
 
-    /// One of the ways in which the history may go on.
+    /// Returns a copy of the generator whose history has one random continuation.
     fn continued(&self, random: &mut Random) -> Self {
         let mut way = Self {
             random: Random::seed_from_u64(random.random()),
@@ -143,7 +145,8 @@ impl Generator {
         }
     }
 
-    /// A first part of some leader's log that has at least `shortest` committed entries.
+    /// Picks a prefix of a recent leader's log, or of the committed log. It includes the first
+    /// `shortest` committed entries.
     fn some_log(&mut self, shortest: usize) -> Log {
         let recent = self.history.leaders.iter().rev().take(4).map(|leader| &leader.log);
         let logs = recent
@@ -176,7 +179,8 @@ impl Generator {
         }
     }
 
-    /// A leader appends, commits and sends. A former one does not know that it was replaced.
+    /// Lets a leader append, commit and send a request. Sometimes this is the previous leader,
+    /// which does not know that it was replaced.
     fn lead(&mut self) {
         let newest = self.history.leaders.len() - 1;
         let leader = newest.saturating_sub(usize::from(self.chance(0.15)));
@@ -228,7 +232,8 @@ impl Generator {
         let mut events = vec![Event::Arrives(request)];
         let is_vote = matches!(request, Request::Vote { .. });
         if fit.removes_entries() && self.chance(self.odds.probe) {
-            // A candidate shows its log, before the next request can repair it.
+            // Silence makes the server start an election. Its vote request reveals its log before
+            // the next request can repair it.
             events.extend(self.chance(0.5).then_some(Event::Restart));
             events.push(Event::Silence);
             self.is_election_due = true;
@@ -247,6 +252,7 @@ impl Generator {
         self.history.events.extend(events);
     }
 
+    /// Applies `request` to the expected term and log of the server.
     fn follow(&mut self, request: Request) {
         let (leader, prev, last) = match request {
             Request::Vote { term, .. } => {
@@ -264,7 +270,7 @@ impl Generator {
         }
     }
 
-    /// Adds a leader that commits everything.
+    /// Finishes the history with a leader that commits its whole log.
     fn end(mut self) -> History {
         let term = self.term + 10 * TERM_GAP;
         let mut log = self.some_log(self.committed.len());

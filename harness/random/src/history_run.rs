@@ -1,4 +1,4 @@
-//! Runs a drawn history against one server, and lets the model judge each answer.
+//! Runs a generated history against one server, and checks each reply against the model.
 
 use std::time::Duration;
 
@@ -15,15 +15,15 @@ const EVENTS: usize = 80;
 struct HistoryRun<'a> {
     script: &'a ScriptedPeers,
     leaders: &'a [Leader],
-    /// The entries that the real cluster has committed before the history.
+    /// The entries that the real cluster committed before the history began.
     base: Vec<PlayedEntry>,
     model: Model,
-    /// The model has seen the server's requests up to this time.
+    /// The server's own requests up to this time have been checked against the model.
     seen_until: Duration,
 }
 
-/// Sends the requests of a random legal history to the subject of `script`, with crashes in between.
-/// Its cluster must have five servers. The history has snapshots if `has_snapshots`.
+/// Sends the requests of a random legal history to the server under test, with crashes in between.
+/// The cluster of `script` must have five servers. The history has snapshots if `has_snapshots`.
 pub fn play_history(script: &ScriptedPeers, has_snapshots: bool) {
     assert_eq!(script.len(), PEERS + 1, "a history needs four scripted peers");
     let base = script.base_entries();
@@ -71,7 +71,7 @@ impl HistoryRun<'_> {
                 ));
                 script.crash_in_steps(server, steps);
                 self.send(request);
-                script.sleep_ms(1); // The steps may be those of its applier.
+                script.sleep_ms(1); // The crash may come after the reply, in a step of the applier.
                 self.restart();
                 self.send(request);
             }
@@ -85,7 +85,8 @@ impl HistoryRun<'_> {
             }
             Event::Pause if script.last_applied() < self.model.commit_min as u64 => {
                 script.describe_step(&format!("server {server} has time to apply"));
-                // If its leader's term is over, the end of the history checks that it is applied.
+                // This fails if the leader's term is over. The end of the history then checks that
+                // the entries are applied.
                 let _ = script.must_apply_with_heartbeats(self.model.commit_min as u64);
             }
             Event::Pause => {}
@@ -152,7 +153,8 @@ impl HistoryRun<'_> {
         }
     }
 
-    /// The entries of a leader after `prev` up to `last`. Index and term decide the command.
+    /// The entries of a leader after `prev` up to `last`. An entry's index and term determine its
+    /// command.
     fn entries(&self, leader: usize, prev: usize, last: usize) -> Vec<PlayedEntry> {
         let entry = |(place, term): (usize, &u64)| {
             let scripted = || -> Command { command(format!("{term}-{}", place + 1)) };
@@ -161,7 +163,7 @@ impl HistoryRun<'_> {
         self.leaders[leader].log.iter().enumerate().take(last).skip(prev).map(entry).collect()
     }
 
-    /// Sends a request, and judges the answer. Returns whether the server has accepted it.
+    /// Sends a request, and checks the reply. Returns whether the server accepted the request.
     fn send(&mut self, request: Request) -> bool {
         let script = self.script;
         let (answer, check) = match request {
@@ -200,8 +202,8 @@ impl HistoryRun<'_> {
         answer.yes
     }
 
-    /// A server may refuse for a moment, for example while it installs a snapshot. So a request that
-    /// it must accept is sent a few times.
+    /// Sends an AppendEntries request. A server may reject briefly, for example while it installs a
+    /// snapshot, so a request that it must accept is retried a few times.
     fn ask_append(&self, number: usize, prev: usize, last: usize, commit: usize) -> Option<Answer> {
         const TRIES: usize = 5;
         let script = self.script;
@@ -228,8 +230,8 @@ impl HistoryRun<'_> {
         Some(answer)
     }
 
-    /// The last leader goes back to where the logs match, and sends the rest. The server must apply
-    /// all of it.
+    /// Lets the last leader back up to where the logs match, and send the rest. The server must
+    /// apply all entries.
     fn catch_up(&mut self, leader: usize) {
         let Leader { term, log, .. } = &self.leaders[leader];
         let last = log.len();

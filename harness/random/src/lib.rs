@@ -1,11 +1,12 @@
-//! Randomized tests: the seed draws the faults, their targets and their moments.
+//! Randomized tests: the seed determines the faults, their targets and their timing.
 //!
-//! Each run uses only a few kinds of faults, targets and triggers, so that one kind does not hide
-//! another (swarm testing; Groce and others, 2012). No generator knows a particular bug.
+//! Each run uses only a few kinds of faults, targets and triggers, so that one kind does not mask
+//! another (swarm testing; Groce and others, 2012). A *trigger* is an event that a fault waits for,
+//! such as an election. No generator is written for a particular bug.
 //!
-//! * A [`Plan`] has drawn steps and [`Conditions`], and a [`Nemesis`] applies them to a group.
+//! * A [`Plan`] holds random steps and [`Conditions`], and a [`Nemesis`] applies them to a group.
 //! * A [`ShardNemesis`] does the same with [`MoveStep`]s, for several groups and their shards.
-//! * A [`Workload`] is the drawn work of the clients of a service.
+//! * A [`Workload`] generates the operations of a service's clients.
 //! * [`wide`] also draws sizes, rates and durations, and checks progress during lasting faults.
 //! * [`disturb_single_server`] draws and applies the faults of lab 1.
 //! * [`play_history`] tests one server against scripted peers.

@@ -1,5 +1,6 @@
-//! The limits of a log at a quiet moment: the servers are connected, and their leader has committed an
-//! entry of its own. Before that, a log may keep any number of entries that were never committed.
+//! Checks that logs are small at a quiet moment: the servers are connected, and their leader has
+//! committed an entry of its own term. Before that, a log may hold any number of uncommitted
+//! entries.
 
 use std::time::Duration;
 
@@ -8,10 +9,10 @@ use lab_rules::{Breach, Violation, counted};
 
 /// A smaller snapshot limit counts as this many bytes.
 pub(crate) const SNAPSHOT_LIMIT_MIN: usize = 1000;
-/// The log of a service may have this many times the snapshot limit.
+/// A service's log may be this many times as large as its snapshot limit.
 pub(crate) const LOG_FACTOR_MAX: usize = 8;
 
-/// The commands and snapshots of the services of a cluster of Rafts.
+/// The command size and the snapshot policy that determine how large a Raft's log may be.
 #[derive(Clone, Copy)]
 pub struct LogLoad {
     /// How often a service makes a snapshot.
@@ -22,12 +23,14 @@ pub struct LogLoad {
     pub command_bytes: usize,
 }
 
-/// Within `time`, those of these `servers` whose services make snapshots must have small logs.
+/// Checks that the logs of `servers` become small within `time`. Skips servers whose service makes
+/// no snapshots.
 pub fn check_raft_logs(cluster: &Cluster, servers: &[usize], load: LogLoad, time: Duration) {
     let Interval { entries, only } = load.interval;
     let mut servers = servers.to_vec();
     servers.retain(|server| only.is_none_or(|only| only == *server));
-    // After a restart, the service forgets the snapshots that it has not handed over.
+    // The factor is 2 because a restart makes the service forget the snapshots that it has not yet
+    // passed to Raft.
     let kept_count = 2 * (entries + load.lag) as usize;
     let most = 2000 + kept_count * (100 + 2 * load.command_bytes);
     let why = format!("with a snapshot interval of {}", counted(entries, "entry", "entries"));
@@ -35,7 +38,8 @@ pub fn check_raft_logs(cluster: &Cluster, servers: &[usize], load: LogLoad, time
     check_logs(cluster, &servers, measure, most, time, Breach::LOG_TOO_LARGE, &why);
 }
 
-/// The same for `servers` of a service that must make a snapshot `above` this many bytes.
+/// Checks that the logs of `servers` become small within `time`. Their service must make a snapshot
+/// when its log is `above` this many bytes.
 pub fn check_service_logs<K: GroupKind>(
     group: &Group<K>,
     servers: &[usize],
@@ -54,7 +58,8 @@ pub fn check_service_logs<K: GroupKind>(
     );
 }
 
-/// Within `time`, none of these servers may have more than `most` bytes of saved Raft state.
+/// Reports `breach` unless the saved Raft state of all `servers` shrinks to `most` bytes within
+/// `time`.
 fn check_logs<K: GroupKind>(
     group: &Group<K>,
     servers: &[usize],
@@ -66,7 +71,8 @@ fn check_logs<K: GroupKind>(
 ) {
     let size = |server| StateSize::of(group, server, measure);
     let too_large = || servers.iter().find(|server| most < size(**server).bytes);
-    // More waits in vain could take the test beyond its time limit.
+    // Skip the wait once this violation is known: repeated timeouts could exceed the test's time
+    // limit.
     if !group.referee().has_seen(breach)
         && !group.wait_until(time, 20, || too_large().is_none())
         && let Some(&server) = too_large()

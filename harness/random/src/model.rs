@@ -1,8 +1,8 @@
-//! Judges the answers of one server by Figure 2 and Figure 13.
+//! A model that checks the replies of one server against Figure 2 and Figure 13.
 //!
-//! Correct servers differ: one cuts its log when it refuses, another ignores a request that begins
-//! before its commit index. So the model keeps bounds: the log that the server must have, and the
-//! logs that it may have.
+//! Correct servers differ: one truncates its log when it rejects a request, and another ignores a
+//! request that begins before its commit index. So the model tracks bounds: the log that the server
+//! must have, and the logs that it may have.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -14,31 +14,32 @@ use crate::history::{Leader, Log, PEERS, TERM_GAP, common_length, entry_at};
 
 pub(crate) struct Model {
     server: usize,
-    /// The highest term that it has shown, and the highest one that it has been sent.
+    /// The highest term that the server has revealed (`term`), and that it was sent (`term_sent`).
     term: u64,
     term_sent: u64,
-    /// The highest term that it has been sent since its last restart.
+    /// The highest term that the server was sent since its last restart.
     term_heard: u64,
-    /// The highest term in which it has voted, or has acknowledged an entry of that term.
+    /// The highest term in which the server has voted, or of which it has acknowledged an entry.
     term_promised: u64,
     votes: BTreeMap<u64, usize>,
-    /// The leaders whose requests have reached it, by their terms.
+    /// The leaders whose requests have reached the server, by term.
     winners: BTreeMap<u64, usize>,
-    /// Its log begins with these entries, because it has acknowledged them.
+    /// The server's log must begin with these entries, because it has acknowledged them.
     held: Log,
-    /// Its log is a first part of one of these.
+    /// The server's log is a prefix of one of these.
     possible: Vec<Log>,
-    /// It knows that this many entries are committed, until it restarts.
+    /// A lower bound on the server's commit index. A restart resets it.
     pub(crate) commit_min: usize,
-    /// It cannot know that more than this many are.
+    /// An upper bound on the server's commit index.
     pub(crate) commit_max: usize,
-    /// The highest commit index of a leader whose request it has accepted.
+    /// The highest commit index that the server may have learned from a leader's request.
     told_commit: usize,
     since_restart: Option<Answers>,
     held_at_restart: Option<EntryId>,
 }
 
-/// The answers of a server since its last restart. That restart cannot have made it forget these.
+/// What a server has replied since its last restart. If it contradicts these replies, the restart
+/// is not to blame.
 #[derive(Default)]
 struct Answers {
     term_max: u64,
@@ -47,7 +48,7 @@ struct Answers {
 }
 
 impl Model {
-    /// `server` is in `term`, and has applied its whole `log`.
+    /// The model of a `server` that is in `term`, and has applied its whole `log`.
     pub(crate) fn new(server: usize, term: u64, log: &Log) -> Self {
         Self {
             server,
@@ -68,7 +69,7 @@ impl Model {
     }
 
     pub(crate) fn restart(&mut self) {
-        self.term = self.term_promised; // No other server depends on a later one.
+        self.term = self.term_promised; // No other server depends on a later term.
         self.term_heard = 0;
         self.commit_min = 0;
         self.since_restart = Some(Answers::default());
@@ -80,8 +81,8 @@ impl Model {
         self.term_heard = self.term_heard.max(term);
     }
 
-    /// The violation of a server that acts as if its log ended at `last`. A restart explains that only if the
-    /// server had acknowledged more before it.
+    /// Names the violation of a server that acts as if its log ended at `last`: `by_restart` if it
+    /// had acknowledged more before its last restart, and otherwise `breach`.
     fn lost_after(&self, last: EntryId, breach: Breach, by_restart: Breach) -> Breach {
         if self.held_at_restart.is_some_and(|held| last.is_behind(held)) {
             by_restart
@@ -90,7 +91,8 @@ impl Model {
         }
     }
 
-    /// The `breach` of a server that acts in the old `term`, unless a restart can explain that.
+    /// Names the violation of a server that acts in the old `term`: `TERM_FORGOTTEN` if a restart
+    /// can explain that, and otherwise `breach`.
     fn unless_forgotten(&self, breach: Breach, term: u64) -> Breach {
         match &self.since_restart {
             Some(answers) if answers.term_max <= term => Breach::TERM_FORGOTTEN,
@@ -102,15 +104,15 @@ impl Model {
         entry_at(&self.held, self.held.len())
     }
 
-    /// The server asks for votes in `term`, with a log that ends at `last`.
+    /// Checks the server's own vote request in `term`, which claims a log that ends at `last`.
     pub(crate) fn stands(&mut self, term: u64, last: EntryId) -> Check {
         self.term = self.term.max(term);
         if term <= self.term_heard {
-            return Ok(()); // A late thread may ask in the term of a request. That is no vote.
+            return Ok(()); // A delayed thread may send a term that it has adopted, without voting.
         }
         self.votes_for(term, self.server)?;
         if term <= self.term_sent {
-            return Ok(()); // A request may have changed its log since it campaigned.
+            return Ok(()); // A request may have changed the log since the election began.
         }
         if last.is_behind(self.last_held()) {
             return Err(Violation::new(
@@ -137,7 +139,8 @@ impl Model {
     fn votes_for(&mut self, term: u64, candidate: usize) -> Check {
         self.term_promised = self.term_promised.max(term);
         let first = *self.votes.entry(term).or_insert(candidate);
-        // A second leader needs a vote from the winner's majority.
+        // A voter of a losing candidate may vote again for another peer: a second leader would need
+        // a vote from the winner's majority.
         let has_lost = self.winners.get(&term).is_some_and(|winner| *winner != first);
         if first == candidate || (has_lost && candidate != self.server) {
             return Ok(());
@@ -160,7 +163,8 @@ impl Model {
     fn check_term(&mut self, term: u64, answer: Answer) -> Check {
         let server = self.server;
         let known = self.term;
-        // A reply with term 0, or with the term of its request, may only hide the true one.
+        // A reply with term 0, or with its request's term, does not show that the server's term
+        // fell.
         let is_lower = answer.told_term < known && ![0, term].contains(&answer.told_term);
         self.term = known.max(if answer.yes { term } else { 0 }).max(answer.told_term);
         self.note_sent(term);
@@ -180,7 +184,7 @@ impl Model {
                 format!("it answered with term {}", answer.told_term),
             ));
         }
-        // A refusal may only repeat the term of its request.
+        // A rejection may just echo its request's term, which reveals nothing about the server's.
         if let Some(answers) = &mut self.since_restart
             && (answer.yes || answer.told_term != term)
         {
@@ -189,12 +193,12 @@ impl Model {
         Ok(())
     }
 
-    /// The server may have voted in `term`, without an answer.
+    /// Records a vote request of `term` that got no reply. The server may have voted.
     pub(crate) fn may_vote(&mut self, term: u64) {
         self.note_sent(term);
     }
 
-    /// The server has answered a `candidate` of `term`, whose log ends at `last`.
+    /// Checks the server's reply to a `candidate` of `term`, whose log ends at `last`.
     pub(crate) fn answers_candidate(
         &mut self,
         term: u64,
@@ -221,7 +225,8 @@ impl Model {
             }
             return Ok(());
         }
-        // Such a vote gives the candidate nothing new, so a log that has grown since does not matter.
+        // A repeated vote, or a vote for the term's winner, changes nothing. So it is legal even if
+        // the server's log has grown since.
         let is_needless =
             [self.votes.get(&term), self.winners.get(&term)].contains(&Some(&candidate));
         self.votes_for(term, candidate)?;
@@ -241,8 +246,8 @@ impl Model {
         Ok(())
     }
 
-    /// A request of `leader` is about to arrive. From now on, the server may remove all entries that
-    /// this leader does not have.
+    /// Records that a request of `leader` is about to arrive. From then on, the server may remove
+    /// all entries that this leader does not have.
     pub(crate) fn hears_from(&mut self, leader: &Leader) {
         self.winners.insert(leader.term, (self.server + leader.peer + 1) % (PEERS + 1));
         if self.term <= leader.term {
@@ -256,7 +261,8 @@ impl Model {
         self.term <= leader.term && (self.commit_max..=self.held.len()).contains(&prev)
     }
 
-    /// The server may have taken the entries of `leader` after `prev` up to `last`, without an answer.
+    /// Records that the entries of `leader` after `prev` up to `last` got no reply. The server may
+    /// have appended them.
     pub(crate) fn may_take(&mut self, leader: &Leader, prev: usize, last: usize, commit: usize) {
         self.note_sent(leader.term);
         let taken = self.logs_after(leader, prev, last);
@@ -266,7 +272,7 @@ impl Model {
         }
     }
 
-    /// The logs that the server may have after it has taken these entries.
+    /// The logs that the server may have after it has accepted these entries.
     fn logs_after(&self, leader: &Leader, prev: usize, last: usize) -> Vec<Log> {
         let after = |log: &Log| match common_length(log, &leader.log) {
             common if common < prev => None,
@@ -282,7 +288,7 @@ impl Model {
         self.commit_max = self.commit_max.max(self.told_commit.min(verified.unwrap_or_default()));
     }
 
-    /// The server has answered the entries of `leader` after `prev` up to `last`.
+    /// Checks the server's reply to the entries of `leader` after `prev` up to `last`.
     pub(crate) fn answers_entries(
         &mut self,
         leader: &Leader,
@@ -308,7 +314,8 @@ impl Model {
                 ));
             }
             if answer.term <= leader.term {
-                // It may commit the entries that this leader has confirmed before.
+                // Even while it rejects, the server may commit entries that match this leader's
+                // log.
                 self.learn_commit(leader, commit);
             }
             return Ok(());
@@ -322,7 +329,8 @@ impl Model {
             ));
         }
         if prev < self.commit_max {
-            // Its success may cover only the entries up to its commit index.
+            // The server may have ignored a request that begins before its commit index, and still
+            // report success.
             self.possible.extend(taken);
         } else {
             self.possible = taken;
@@ -335,14 +343,15 @@ impl Model {
         Ok(())
     }
 
-    /// The server has answered a snapshot of `leader` up to `last`.
+    /// Checks the server's reply to a snapshot of `leader` up to `last`.
     pub(crate) fn answers_snapshot(
         &mut self,
         leader: &Leader,
         last: usize,
         answer: Answer,
     ) -> Check {
-        // Its reply may have only a term, which does not show whether it has refused.
+        // The reply may contain only a term, which does not show whether the server rejected the
+        // snapshot.
         let yes = answer.yes && self.term <= leader.term;
         self.check_term(leader.term, Answer { yes, ..answer })?;
         if !yes {
@@ -358,6 +367,7 @@ impl Model {
         Ok(())
     }
 
+    /// Records that the server has acknowledged the log of `leader` up to `last`.
     fn hold(&mut self, leader: &Leader, last: usize) {
         self.term_promised = self.term_promised.max(entry_at(&leader.log, last).term);
         if self.held.len() < last {

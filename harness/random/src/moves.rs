@@ -22,16 +22,17 @@ const TRANSFER_LIMIT: Duration = Duration::from_millis(300);
 #[derive(Clone, Copy, Debug)]
 pub struct MoveStep {
     kind: Kind,
-    /// Its moment and its target. If `kind` is [`Kind::Within`], also its fault.
+    /// The timing and the target. If `kind` is [`Kind::Within`], also the fault.
     step: Step,
-    /// Whether it first waits for a message between groups.
+    /// Whether the step first waits for a message between groups.
     awaits_transfer: bool,
-    /// Chooses its group, mostly among those of the last move.
+    /// A random number that selects the group. The two groups of the last move are more likely.
     group_choice: usize,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Kind {
+    /// A fault within one group.
     Within,
     Heal,
     /// The shard of one of the clients' keys gets a new owner.
@@ -124,17 +125,17 @@ pub struct ShardNemesis {
 /// The part of a [`ShardNemesis`] that is outside the groups.
 struct Between {
     cluster: ShardedCluster,
-    /// The numbers of the clients, and the shards of their keys.
+    /// The numbers of the clients, and the shards that hold their keys.
     clients: Vec<usize>,
     shards: Vec<usize>,
-    /// The source group and the destination of the last move of such a shard.
+    /// The source and the destination of the last move, preferably of one of `shards`.
     last_move: Vec<GroupId>,
     recording: Recording,
     delays: Delays,
 }
 
 impl ShardNemesis {
-    /// All groups must be up and connected. The `clients` work on these `keys`.
+    /// Creates a nemesis for `clients` that work on `keys`. All groups must be up and connected.
     pub fn new(cluster: &ShardedCluster, clients: Vec<usize>, keys: &[&str]) -> Self {
         let between = Between {
             cluster: cluster.clone(),
@@ -147,7 +148,7 @@ impl ShardNemesis {
         Self { groups: cluster.groups().iter().map(Nemesis::new).collect(), between }
     }
 
-    /// Waits for the moment of a step, and takes it.
+    /// Waits until `step` is due, and executes it.
     pub fn take(&mut self, step: &MoveStep) {
         let Self { groups, between } = self;
         if step.awaits_transfer {
@@ -172,7 +173,7 @@ impl ShardNemesis {
         }
     }
 
-    /// The clients that the next steps may disturb.
+    /// Sets the clients that the next steps may disturb.
     pub(crate) fn set_clients(&mut self, clients: Vec<usize>) {
         self.between.clients = clients;
     }
@@ -182,7 +183,7 @@ impl ShardNemesis {
         self.groups.iter_mut().for_each(|group| group.impose(conditions));
     }
 
-    /// Makes a configuration of a drawn kind, mostly with a move to or from group `id`.
+    /// Adds a configuration of a random kind, usually with a move to or from group `id`.
     pub(crate) fn reconfigure(&mut self, id: GroupId, random: &mut Random) {
         self.between.reconfigure(pick(random, CHANGES), id, random);
     }

@@ -1,4 +1,5 @@
-//! Applies the steps of a plan to a group.
+//! The fault injector (the *nemesis*, as in Jepsen): applies the steps of a plan to a group of
+//! servers.
 
 use std::collections::VecDeque;
 use std::time::Duration;
@@ -41,7 +42,7 @@ impl<K: GroupKind> Nemesis<K> {
         }
     }
 
-    /// Begins the lasting faults. Each is a step, so that a shrunk failure can do without it.
+    /// Begins the lasting faults. Each counts as a step, so that shrinking can remove it.
     pub fn impose(&mut self, conditions: &Conditions) {
         if let Some(stalls) = conditions.stalls
             && self.group.begin_step().is_none()
@@ -62,7 +63,7 @@ impl<K: GroupKind> Nemesis<K> {
         }
     }
 
-    /// Ends the other faults, and lets the servers catch up for a while under the lasting ones.
+    /// Ends the other faults, and lets the servers catch up for a while under the lasting faults.
     pub fn recover(&mut self, conditions: &Conditions) {
         let has_any = conditions.stalls.is_some() || conditions.loss.is_some();
         if has_any && self.group.begin_step().is_none() {
@@ -72,8 +73,8 @@ impl<K: GroupKind> Nemesis<K> {
         }
     }
 
-    /// Waits for the moment of `step`, and takes it. Some steps are the scenario's own: then `work`
-    /// gets the target, and describes and does something.
+    /// Waits until `step` is due, and injects its fault. For `Fault::Work`, it calls `work` with
+    /// the target instead, which must describe and perform the scenario's own action.
     pub fn take(&mut self, step: &Step, work: impl FnOnce(usize, &mut Random)) {
         let Some((target, mut random)) = self.begin(step) else { return };
         let random = &mut random;
@@ -130,8 +131,8 @@ impl<K: GroupKind> Nemesis<K> {
         }
     }
 
-    /// Waits for the moment of `step`, and returns its target and the generator of its details.
-    /// `None` if this run leaves the step out.
+    /// Waits until `step` is due, and returns its target and a generator for its details. Returns
+    /// `None` if shrinking has removed the step or its fault.
     pub(crate) fn begin(&self, step: &Step) -> Option<(usize, Random)> {
         let omission = self.group.begin_step();
         if omission == Some(Omission::Whole) {
@@ -200,8 +201,8 @@ impl<K: GroupKind> Nemesis<K> {
         }
     }
 
-    /// Counts `server` as down. Nothing happens without a majority, so mostly another one returns if
-    /// the majority would be lost.
+    /// Records that `server` is down. If that would leave no majority, it usually restarts the
+    /// server that has been down longest, because a cluster without a majority does nothing.
     fn mark_down(&mut self, server: usize, random: &mut Random) {
         self.down.retain(|other| *other != server);
         let mut stay_up = self.group.all_but(server);
@@ -243,10 +244,11 @@ impl<K: GroupKind> Nemesis<K> {
         self.network.apply_partition();
     }
 
-    /// Calls `kill` while calls are under way, and restarts the server a moment later.
+    /// Calls the server's `kill` while RPCs are in flight, and restarts the server a moment later.
     fn kill(&mut self, server: usize, random: &mut Random) {
         self.say(format!("`kill` of server {server}"));
-        // The reply to a snapshot cannot say no, so a killed server has no way to refuse one.
+        // Hold InstallSnapshot requests: their reply has no success flag, so a killed server cannot
+        // reject one.
         let snapshots = self.group.hold(move |it| {
             it.is_request()
                 && it.called() == Some(server)

@@ -13,12 +13,12 @@ use crate::conditions::Loss;
 use crate::delays::{Delays, Release};
 use crate::draw::{Random, millis_up_to, other_than, pick};
 
-/// The calls that a hold is about.
+/// The calls whose messages a hold catches.
 #[derive(Clone, Copy)]
 enum Calls {
     All,
     Of(Kind),
-    /// Those of clients and of other groups.
+    /// Calls from clients and from other groups.
     FromOutside,
 }
 
@@ -56,7 +56,7 @@ impl<K: GroupKind> NetworkFaults<K> {
         self.group.describe_step(&self.group.with_label(&text));
     }
 
-    /// Messages that are late stay on their way.
+    /// Restores all links, and ends all loss except the lasting one. Held messages stay held.
     pub(crate) fn heal(&mut self) {
         self.group.network().mend_all();
         self.set_loss(self.lasting_loss);
@@ -167,6 +167,7 @@ impl<K: GroupKind> NetworkFaults<K> {
         });
     }
 
+    /// Holds the vote requests of all other servers for a while, so that `server` is likely to win.
     pub(crate) fn favor(&mut self, server: usize, occasions: &[Occasion], random: &mut Random) {
         let window = Duration::from_millis(random.random_range(500..2000));
         let release = Release::draw(random, window, server, occasions);
@@ -184,7 +185,8 @@ impl<K: GroupKind> NetworkFaults<K> {
         self.delays.release_all();
     }
 
-    /// Repeated requests do not hinder progress, so they go on after the network has healed.
+    /// Makes the network duplicate requests. Duplicates do not hinder progress, so `heal` does not
+    /// end them.
     pub(crate) fn duplicate(&mut self, random: &mut Random) {
         if !self.group.supports(Capability::Duplicates) {
             return;

@@ -11,7 +11,7 @@ use crate::draw::{Random, millis_up_to, pick, some};
 /// A step waits at most this long for its trigger. That is enough for an election.
 pub(crate) const OCCASION_LIMIT: Duration = Duration::from_millis(1200);
 
-/// The features of a run, so that no step waits for something that cannot happen.
+/// The features that a run uses, so that no step waits for a trigger that cannot occur.
 #[derive(Clone, Copy, Debug)]
 pub struct Features {
     /// Whether the servers make snapshots.
@@ -21,7 +21,8 @@ pub struct Features {
 }
 
 impl Features {
-    /// The triggers that can happen. The more telling ones are listed more often.
+    /// The triggers that can occur. The more useful ones are listed several times, so they are
+    /// picked more often.
     pub(crate) fn occasions(self) -> Vec<Occasion> {
         use Occasion::*;
         let mut all =
@@ -39,25 +40,25 @@ impl Features {
 /// The steps of a run.
 #[derive(Clone, Debug)]
 pub struct Plan {
-    /// In their order.
+    /// The steps, in the order of execution.
     pub steps: Vec<Step>,
-    /// The faults that last through all of them.
+    /// The faults that last through all steps.
     pub conditions: Conditions,
 }
 
-/// One fault, with its moment and its target.
+/// One fault, with its timing and its target.
 #[derive(Clone, Copy, Debug)]
 pub struct Step {
-    /// The step waits for this, at most for `patience`, and then for `delay`.
+    /// The trigger. The step waits for it for at most `patience`, and then sleeps for `delay`.
     pub(crate) occasion: Option<Occasion>,
     pub(crate) patience: Duration,
     pub(crate) delay: Duration,
-    /// Whether it first starts and connects all servers.
+    /// Whether the step first starts and connects all servers.
     pub(crate) heals: bool,
     pub(crate) fault: Fault,
     pub(crate) target: Target,
     pub(crate) features: Features,
-    /// Decides all details.
+    /// The seed of the fault's details, so that removing another step does not change them.
     pub(crate) seed: u64,
 }
 
@@ -67,31 +68,31 @@ pub(crate) enum Target {
     /// The leader before the current one.
     FormerLeader,
     Follower,
-    /// The server of the trigger, or the leader if there was none.
+    /// The server at which the trigger occurred, or the leader if there was no trigger.
     Actor,
-    /// The target of the step before.
+    /// The target of the previous step.
     Same,
     Any,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Fault {
-    /// Each of these three replaces the last partition.
+    /// Cuts the target off. Like `IsolateWithPeer` and `Split`, it replaces the previous partition.
     Isolate,
     IsolateWithPeer,
     Split,
-    /// The target is isolated while replies to it are on their way. They arrive much later.
+    /// The target is isolated while replies to it are in flight. They arrive much later.
     IsolateWithLateReplies,
     CutLinks,
-    /// The link between the target and one peer, in both directions.
+    /// Cuts the link between the target and one peer, in both directions.
     CutLink,
-    /// All messages within the group take tens of milliseconds, so that short moments become longer.
+    /// All messages within the group take tens of milliseconds, which widens the windows for races.
     Slow,
     /// Some kind of message from or to the target is held for a while.
     Hold,
     /// Only the target's vote requests arrive for a while.
     Favor,
-    /// The leader is isolated, and the target is favored.
+    /// The leader is isolated, and the target is favored as its successor.
     Succeed,
     Release,
     Duplicate,
@@ -103,7 +104,8 @@ pub(crate) enum Fault {
     RestartAll,
     Kill,
     Stall,
-    /// The scenario decides: for example commands, or the links of a client.
+    /// An action that the scenario chooses, such as submitting commands or cutting a client's
+    /// links.
     Work,
 }
 
@@ -114,7 +116,8 @@ impl Fault {
     }
 }
 
-/// Leader changes reach most rare coverage points, so their faults are listed more often.
+/// The faults to draw from. Leader changes reach most rare coverage points, so the faults that
+/// cause them are listed more often.
 const FAULTS: &[Fault] = &[
     Fault::Isolate,
     Fault::Isolate,
@@ -141,7 +144,7 @@ const FAULTS: &[Fault] = &[
     Fault::Work,
 ];
 
-/// Each run has one of these, so that its leaders change.
+/// Each run has one of these faults, so that its leader changes.
 const MAIN_FAULTS: &[Fault] = &[
     Fault::Isolate,
     Fault::Isolate,

@@ -16,9 +16,9 @@ const STEP_COUNT: usize = 12;
 enum Fault {
     /// All messages of one client in this direction are lost.
     Lost(Direction),
-    /// The same for all clients.
+    /// All messages of all clients in this direction are lost.
     AllLost(Direction),
-    /// The messages of one client take long.
+    /// The messages of one client are delayed.
     Slow,
     Unreliable,
     Repeats,
@@ -43,8 +43,8 @@ struct Step {
     length: Duration,
 }
 
-/// Draws faults for the clients with numbers below `client_count`, and applies one after another.
-/// They last for less than 15 s together. Afterwards the network works.
+/// Draws faults for the clients with numbers below `client_count`, and applies them one at a time.
+/// Together they last less than 15 s. Afterwards the network is reliable again.
 pub fn disturb_single_server(server: &SingleServer, client_count: usize, random: &mut Random) {
     let kinds = some(random, &FAULTS, 3);
     let mut draw = |_| Step {

@@ -1,4 +1,4 @@
-//! Draws the work of the clients of a key/value service.
+//! Generates random operations for the clients of a key/value service.
 
 use std::fmt;
 use std::time::Duration;
@@ -14,7 +14,7 @@ use crate::draw::{Random, millis_up_to, pick};
 /// A client does at most this many operations, so that a fast service does not cost more.
 const OPERATIONS_MAX: u32 = 150;
 
-/// At most this many visitors come, and this many wait at the same time.
+/// Limits on short-lived clients (*visitors*): their total number, and how many may wait at once.
 const VISITORS_MAX: u32 = 120;
 const WAITING_MAX: usize = 6;
 
@@ -23,7 +23,8 @@ const WAITING_MAX: usize = 6;
 pub struct Workload {
     client_count: u32,
     keys: Vec<&'static str>,
-    /// Whether all clients write the same text. Then only its request tells two operations apart.
+    /// Whether all clients write the same value. A service then cannot tell two operations apart by
+    /// their contents.
     has_equal_values: bool,
     has_puts: bool,
     /// The longest time between two visitors, if there are any.
@@ -31,7 +32,7 @@ pub struct Workload {
 }
 
 impl Workload {
-    /// Draws some clients that work on the first ones of these `keys`.
+    /// Draws a few clients that work on a prefix of `keys`.
     pub fn draw(random: &mut Random, keys: &[&'static str]) -> Self {
         let key_count =
             if random.random_bool(0.5) { 1 } else { random.random_range(1..=keys.len()) };
@@ -49,7 +50,7 @@ impl Workload {
         &self.keys
     }
 
-    /// Starts the clients that `make` makes. They work until `stop` is set.
+    /// Starts the clients, each created by `make`. They work until `stop` is set.
     pub fn start(
         &self,
         random: &mut Random,
@@ -67,8 +68,9 @@ impl Workload {
         (0..self.client_count).map(start).collect()
     }
 
-    /// Until `stop` is set, starts visitors: new clients that do one operation each. They do not know
-    /// the leader, so they also come to former ones. The thread returns those that still wait.
+    /// Until `stop` is set, starts visitors: new clients that do one operation each. They do not
+    /// know the leader, so they also reach stale leaders. The thread returns the visitors that may
+    /// still be waiting.
     pub fn start_visitors(
         &self,
         random: &mut Random,
@@ -101,7 +103,8 @@ impl Workload {
         })
     }
 
-    /// Reads with the probability `reads`, and writes otherwise. No other operation has this `marker`.
+    /// Does one operation: a read with probability `reads`, and otherwise a write. `marker` is a
+    /// value that no other operation writes.
     fn operate(&self, client: &mut Client, marker: &str, reads: f64, random: &mut Random) {
         let key = pick(random, &self.keys);
         let value = if self.has_equal_values { "x" } else { marker };
@@ -114,7 +117,7 @@ impl Workload {
         }
     }
 
-    /// Each client has its own workload: it reads or writes mostly, in bursts or with long pauses.
+    /// Runs the operations of one client, which draws its own share of reads and its own pauses.
     fn work(&self, client: &mut Client, me: u32, random: &mut Random, stop: &Flag) {
         let reads = pick(random, &[0.1, 0.5, 0.5, 0.9]);
         let pause_ms = pick(random, &[100, 400, 400, 1500]);

@@ -1,4 +1,4 @@
-//! The answers that the model accepts, and those that it names.
+//! Tests which replies the model accepts, and which violation it reports for the others.
 
 use super::*;
 
@@ -10,7 +10,7 @@ fn answer(term: u64, yes: bool) -> Answer {
     Answer { term, told_term: term, yes }
 }
 
-/// The server has acknowledged two entries of term 2.
+/// The model of a server that has acknowledged two entries of term 2.
 fn follower() -> Model {
     let mut model = Model::new(0, 1, &vec![1]);
     assert_eq!(model.answers_entries(&leader(2, &[1, 2, 2]), 1, 3, 1, answer(2, true)), Ok(()));

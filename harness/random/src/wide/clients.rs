@@ -21,18 +21,20 @@ const PLAIN_KEYS: [&str; 3] = ["h4", "i5", "m9"];
 const UNUSUAL_KEYS: [&str; 3] = ["", "h:\"ключ\", 🔑 ", "ü"];
 const UNUSUAL_VALUES: [&str; 6] = ["", "", " ", "a,b;c:d=e|f\\", "größe 🙂", "one\r\ntwo\n"];
 
-/// These clients stay through the trial, so they remember old leaders and old configurations.
+/// The number of *regular* clients. They live through the whole trial, so they remember old leaders
+/// and old configurations.
 const REGULAR_COUNT: usize = 2;
 const WORK_OPERATIONS_MAX: u32 = 12;
-/// A Raft may send only a few dozen entries in each round trip. Over slower links, the retries of more
-/// clerks would come faster than that, and no operation would end.
+/// Above this round trip, a batch has at most `SLOW_CLERKS_MAX` clerks. A Raft may send only a few
+/// dozen entries per round trip. More clerks would retry faster than that, and no operation would
+/// finish.
 const FAST_ROUND_TRIP_MAX: Duration = Duration::from_millis(20);
 const SLOW_CLERKS_MAX: usize = 40;
 const LARGE_VALUES_MAX: u32 = 1;
-/// The last reads cover at most this many keys of the batches.
+/// The final check reads a random sample of at most this many keys of the batches.
 const READ_KEYS_MAX: usize = 24;
 
-/// Makes the keys and values. Clones share the count that makes each value unique.
+/// Generates the keys and values. Clones share the counter that makes each value unique.
 #[derive(Clone)]
 struct Texts {
     shared_keys: [&'static str; 3],
@@ -45,8 +47,8 @@ impl Texts {
         marker(client.number as u32, self.write_count.fetch_add(1, Ordering::Relaxed))
     }
 
-    /// Key `number` of the batches. It is in the shard of a shared key. Long ones differ only at
-    /// their ends.
+    /// The batch key with this `number`. It is in the same shard as a shared key. Long keys differ
+    /// only at their ends.
     fn batch_key(&self, number: usize) -> String {
         let shared = self.shared_keys[number % self.shared_keys.len()];
         let head = if shared.is_empty() { "d" } else { shared };
@@ -62,7 +64,7 @@ impl Texts {
         match random.random_range(0..10) {
             0..3 => drop(client.get(key)),
             3 => {
-                // A write that changes nothing is a write all the same.
+                // Write back the value just read: a put that changes nothing is still a write.
                 let read = client.get(key);
                 client.put(key, &read);
             }
@@ -118,12 +120,13 @@ impl Clients {
         self.working.iter().map(|work| work.client).collect()
     }
 
-    /// A regular client if one is free, or else a new one.
+    /// Takes a regular client if one is free, or else creates a new one.
     pub(super) fn take(&mut self) -> Client {
         self.regulars.pop().unwrap_or_else(&self.make)
     }
 
-    /// Each operation of each job must end within `limit`. The first clients become regular ones.
+    /// Waits for the `jobs`, each of whose operations must finish within `limit`. Keeps their
+    /// clients as regular ones, up to `REGULAR_COUNT`.
     pub(super) fn finish(&mut self, jobs: Vec<Background>, limit: Duration) {
         for job in jobs {
             let client = job.finish(limit);
@@ -133,7 +136,8 @@ impl Clients {
         }
     }
 
-    /// Starts a regular client and a new one. The new one comes a little later.
+    /// Starts background work by a regular client and a new one. The new client starts a little
+    /// later.
     pub(super) fn begin_work(&mut self, random: &mut Random) {
         self.stop = Flag::default();
         for (client, delay_ms) in [(self.take(), 0), ((self.make)(), 1000)] {
@@ -181,7 +185,7 @@ impl Clients {
         number
     }
 
-    /// The number of clients that still work. The others are free for more work.
+    /// Collects the clients that have finished, and returns the number that are still working.
     pub(super) fn busy_count(&mut self, limit: Duration) -> usize {
         let done = self.working.extract_if(.., |work| work.is_done()).collect();
         self.finish(done, limit);
@@ -197,7 +201,7 @@ impl Clients {
         })
     }
 
-    /// Starts puts of `client` to `key`, until it has done `count` or `stop` is set.
+    /// Starts a job in which `client` puts to `key` `count` times, or until `stop` is set.
     pub(super) fn start_puts(
         &self,
         client: Client,
@@ -214,7 +218,8 @@ impl Clients {
         })
     }
 
-    /// Each shared key gets an append and a read, from regular clients and at least one new one.
+    /// Checks that an append and a read succeed on each shared key. At least one of the clients is
+    /// new.
     pub(super) fn check_progress(&mut self, limit: Duration, random: &mut Random) {
         let mut keys = self.shared_keys();
         keys.rotate_left(random.random_range(0..3));
@@ -224,14 +229,16 @@ impl Clients {
         self.finish(jobs.collect(), limit);
     }
 
-    /// Many clerks write many keys, at most `keys_max` of them. Each operation has `limit`.
+    /// Checks that a batch of writes by many clerks succeeds, each write within `limit`. It uses at
+    /// most `keys_max` keys, unless the number of clerks requires more.
     pub(super) fn check_batch(&mut self, keys_max: usize, limit: Duration) {
         let lab = self.lab.clone();
         let clerk_count = if has_budget(&lab) { draw_count(&lab, &CLERKS) as usize } else { 1 };
         let is_slow = FAST_ROUND_TRIP_MAX < round_trip(&lab);
         let clerk_count = if is_slow { clerk_count.min(SLOW_CLERKS_MAX) } else { clerk_count };
         let count = (draw_count(&lab, &BATCH) as usize).max(clerk_count);
-        // Few clerks share a key, because the search for an order grows fast with their number.
+        // Few clerks share a key, because the cost of checking linearizability grows quickly with
+        // their number.
         let key_count =
             (draw_count(&lab, &KEYS) as usize).min(keys_max).max(clerk_count.div_ceil(3));
         let clerks = counted(clerk_count, "clerk", "clerks");
@@ -254,7 +261,8 @@ impl Clients {
                     if number < padded_count {
                         value += &".".repeat(bytes.saturating_sub(value.len()));
                     }
-                    // A repeated append is easy to see, but only a put keeps the value short.
+                    // An append exposes a write that is applied twice, but only a put keeps the
+                    // value short.
                     if number < 2 * key_count.max(clerk_count) {
                         client.append(&key, &value);
                     } else if has_budget(&lab) {

@@ -17,15 +17,16 @@ use crate::Features;
 use crate::draw::{Random, millis_up_to, pick};
 
 const WORK_REQUESTS_MAX: u32 = 6;
-/// Each configuration has a copy of all groups. So the requests times the groups stay below this.
+/// A limit on the number of requests times the number of groups, because each configuration holds a
+/// copy of all groups.
 const REQUESTS_MAX: u64 = 1200;
 
-/// One trial of a controller.
+/// Runs one trial of a shard controller.
 pub fn run_controller(lab: &Lab) {
     run_controller_as(lab, Trial::draw(lab));
 }
 
-/// The same with a chosen kind of trial.
+/// Runs one trial of a shard controller, of the given kind.
 pub fn run_controller_as(lab: &Lab, trial: Trial) {
     let cluster = lab.ctrler_cluster(trial.size(lab, &SERVERS) as usize, Net::Reliable);
     set_latency(lab);
@@ -36,7 +37,8 @@ pub fn run_controller_as(lab: &Lab, trial: Trial) {
     trial.run(lab, &mut Controller { cluster, first, resting, working, stop, guests, busy_guests });
 }
 
-/// A client with its own groups, so it knows which of them are members.
+/// A client with its own set of group IDs, so it knows which of them have joined (`members`) and
+/// which have not (`strangers`).
 struct Owner {
     admin: Admin,
     members: Vec<GroupId>,
@@ -45,7 +47,8 @@ struct Owner {
 }
 
 impl Owner {
-    /// The IDs of the clients alternate, and are far enough apart to share their low bits.
+    /// Creates client `number`. Its group IDs interleave with those of the other clients, and are
+    /// 128 apart, so that they share their low bits.
     fn new(cluster: &CtrlerCluster, number: u64) -> Self {
         let level_max = if cluster.supports(Capability::LargeNumbers) { usize::MAX } else { 0 };
         let id = |group| cluster.draw_up_to(&FIRST_ID, level_max) + 128 * group + number;
@@ -92,12 +95,14 @@ fn transfer(from: &mut Vec<GroupId>, to: &mut Vec<GroupId>, random: &mut Random)
 
 struct Controller {
     cluster: CtrlerCluster,
-    /// This client makes the requests that must succeed. The other one works in the background.
+    /// The client whose requests must succeed. The second client is either `resting` or `working`
+    /// in the background.
     first: Owner,
     resting: Option<Owner>,
     working: Option<JoinHandle<Owner>>,
     stop: Flag,
-    /// The clients of the fault schedules: those that are free, and those that work.
+    /// The clients of the fault schedules: the idle ones here, and the working ones in
+    /// `busy_guests`.
     guests: Vec<Owner>,
     busy_guests: Vec<(Flag, JoinHandle<Owner>)>,
 }
@@ -157,7 +162,8 @@ impl Subject for Controller {
         }
     }
 
-    /// A change takes effect, but its clerk hears nothing while the other client goes on.
+    /// Drops all replies to one client, whose request still takes effect, while the other client
+    /// continues.
     fn own_phase(&mut self, cluster: &CtrlerCluster, random: &mut Random) {
         let Some(number) = self.resting.as_ref().map(|owner| owner.admin.number) else { return };
         let name = format!("client {number}");

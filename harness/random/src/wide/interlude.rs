@@ -10,5 +10,5 @@ pub enum Boundary {
     After,
 }
 
-/// It is called at each [`Boundary`], and ends the faults that it begins.
+/// A callback that runs at each [`Boundary`]. It must heal any fault that it injects.
 pub(super) type Interlude<'a, S> = &'a mut dyn FnMut(Boundary, &S, &mut Random);

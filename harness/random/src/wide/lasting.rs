@@ -1,7 +1,8 @@
-//! The phases in which a fault lasts.
+//! The phases with a long-lasting fault: a minority fails, or no majority is connected.
 //!
-//! Plain Raft promises progress while a majority is connected and the other servers cannot reach it.
-//! A server that is half cut off may disturb the others forever, so no lasting fault does that.
+//! Basic Raft guarantees progress while a majority is connected and the other servers cannot reach
+//! it. A partly connected server may disrupt the others forever, so no lasting fault is a partial
+//! partition.
 
 use std::time::Duration;
 
@@ -19,9 +20,10 @@ use super::steps::{hold_some_replies, leader_of, say};
 use super::subject::Subject;
 use crate::draw::{Random, millis_up_to, pick};
 
-/// Clerks try all the time while there is no majority, so a longer outage would cost too much.
+/// The longest time without a majority. Clerks keep retrying during an outage, so a longer one
+/// would cost too much CPU time.
 pub(super) const OUTAGE_MAX: Duration = Duration::from_secs(130);
-/// A solution may rely on each call to return, so a hold ends by itself.
+/// The longest hold. A solution may rely on every call returning, so each hold ends on a timer.
 const HOLD_MAX: Duration = Duration::from_secs(12);
 
 /// The fault of a minority. Clients still reach all servers that are up.
@@ -30,7 +32,7 @@ enum Fate {
     Crash,
     CutOffTogether,
     CutOffAlone,
-    /// Its messages to and from its peers wait, and then arrive all at once.
+    /// Messages between the minority and the other servers are held, and then arrive all at once.
     Held,
     SlowReplies,
 }
@@ -50,8 +52,9 @@ pub(super) fn fault_time<K: GroupKind>(group: &Group<K>) -> Duration {
     Duration::from_millis(group.draw(&FAULT_TIME))
 }
 
-/// A minority fails, and the others must go on. Sometimes another minority fails just when the first
-/// one returns, so that the servers that are behind are needed at once.
+/// Makes a minority fail, and checks that the others make progress. Sometimes a second minority
+/// fails just as the first returns, so that the quorum immediately needs the servers that are
+/// behind.
 pub(super) fn lose_minority<S: Subject>(
     subject: &mut S,
     group: &Group<S::Kind>,
@@ -93,7 +96,8 @@ pub(super) fn lose_minority<S: Subject>(
     }
 }
 
-/// A minority, which mostly is as large as possible and often has the leader, and the other servers.
+/// Splits the group into a minority and a majority. The minority is usually as large as possible,
+/// and often includes the leader.
 fn draw_minority<K: GroupKind>(group: &Group<K>, random: &mut Random) -> (Vec<usize>, Vec<usize>) {
     let leader = leader_of(group, &group.everyone());
     let mut order = group.all_but(leader);
@@ -160,7 +164,7 @@ pub(super) fn heal<K: GroupKind>(group: &Group<K>) {
     group.network().mend_all();
 }
 
-/// No majority is connected, while the clients wait.
+/// Leaves the group without a connected majority for a while, with client operations pending.
 pub(super) fn lose_majority<S: Subject>(
     subject: &mut S,
     group: &Group<S::Kind>,

@@ -1,4 +1,5 @@
-//! The limits of a trial under extreme parameters: those of the servers, and those of its own cost.
+//! The limits of a trial under extreme parameters: timeouts and log sizes for the servers, and a
+//! budget for the trial's own cost.
 
 use std::time::Duration;
 
@@ -9,8 +10,8 @@ use labrt_host::{Clock, clock, now};
 
 use super::dimensions::{JITTER, ROUND_TRIP, SIZE, SNAPSHOT_LIMIT};
 
-/// A trial that has used this much cuts its long waits short. So a solution that sends much does not
-/// run into the limit of CPU time.
+/// The traffic budget of a trial. Once it is used up, the trial shortens its long waits, so that a
+/// solution that sends many messages does not exceed the CPU time limit.
 const CALLS_MAX: u64 = 22_000;
 const BYTES_MAX: u64 = 40_000_000;
 
@@ -34,18 +35,18 @@ pub(super) fn set_latency(world: &World) {
     }
 }
 
-/// The time for a request while a majority is connected. A follower may first have to catch up, with
-/// a few entries in each round trip.
+/// The timeout for a request while a majority is connected. A follower may first have to catch up,
+/// with only a few entries per round trip.
 pub(super) fn patience(world: &World) -> Duration {
     Duration::from_secs(20) + 250 * round_trip(world)
 }
 
-/// Whether the trial may still do something that it can leave out.
+/// Whether the trial has traffic budget left for optional work.
 pub fn has_budget(world: &World) -> bool {
     world.network().total_count() < CALLS_MAX && world.network().total_bytes() < BYTES_MAX
 }
 
-/// Lets `time` pass, or less if the trial has no budget left.
+/// Sleeps for `time`, or until the trial's budget is used up.
 pub fn dwell(world: &World, time: Duration) {
     let end = now() + time;
     loop {
@@ -56,12 +57,13 @@ pub fn dwell(world: &World, time: Duration) {
     }
 }
 
-/// A lab whose requests have a size draws it before the first phase.
+/// Whether this trial's requests are large. Labs whose requests have a size draw `SIZE` before the
+/// first phase.
 pub fn has_large_requests(world: &World) -> bool {
     world.drawn(&SIZE).is_some_and(|bytes| LARGE_BYTES <= bytes)
 }
 
-/// The drawn value of a parameter that multiplies the work. It stays ordinary with large requests.
+/// Draws a parameter that multiplies the work. With large requests, it returns the ordinary value.
 pub(super) fn draw_count(world: &World, dimension: &'static Dimension) -> u64 {
     if has_large_requests(world) { dimension.values[0].0 } else { world.draw(dimension) }
 }
@@ -73,7 +75,8 @@ pub(super) fn snapshot_above(world: &World) -> Option<usize> {
     Some(world.draw(&SNAPSHOT_LIMIT) as usize).filter(|above| 0 < *above)
 }
 
-/// The logs of these servers of a service must become small. They are connected with a leader.
+/// Checks that the logs of these servers of a service become small. The servers must be connected
+/// to a leader.
 pub(super) fn check_service_logs<K: GroupKind>(group: &Group<K>, servers: &[usize]) {
     let Some(above) = snapshot_above(group) else { return group.check_no_snapshot() };
     if !has_large_requests(group) {

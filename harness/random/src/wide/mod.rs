@@ -1,9 +1,9 @@
 //! Extreme parameters: randomized tests in which the seed also draws sizes, rates and durations.
 //!
-//! A trial is a few *phases*, such as a lasting fault or an idle time (`phases`), or a few *fault
-//! schedules*, in which faults, clients and moves meet (`script`, `schedules`). The same generators serve
-//! every lab. A lab only says how its servers get work, and how they show progress (`subject`).
-//! [`dimensions`] lists the numbers that the seed draws.
+//! A trial is either a few *phases*, such as a lasting fault or an idle time (`phases`), or a few
+//! *fault schedules*, which make faults, clients and shard moves coincide (`script`, `schedules`).
+//! All labs share these generators. A lab defines only its workload and how to observe progress
+//! (`subject`). [`dimensions`] lists the parameters that the seed draws.
 
 mod clients;
 mod controller;

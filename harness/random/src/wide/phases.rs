@@ -17,16 +17,18 @@ use crate::draw::{Random, millis_up_to, other_than, pick, some};
 
 const PHASES: usize = 4;
 const STORM_STEPS: usize = 5;
-/// The network keeps this many requests of each method in each phase, and repeats them later.
+/// In each phase, the network keeps copies of this many requests per method, to deliver them again
+/// later.
 const COPIES: usize = 14;
-/// A server reads and applies its whole log at each restart, so restarts end after this many bytes.
+/// A server reads and applies its whole log at each restart, so repeated restarts stop once the
+/// servers have read this many bytes.
 const READ_BYTES_MAX: usize = 2_000_000;
-/// Only this many of the last repeats of a fault have requests in between.
+/// When a fault repeats, only this many of its last repetitions are followed by requests.
 const REPEATS_WITH_REQUESTS: u64 = 70;
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Phase {
-    /// A few steps of the other randomized tests.
+    /// A few steps of random faults, as in the basic randomized tests.
     Storm,
     Minority,
     Outage,
@@ -34,6 +36,7 @@ enum Phase {
     Comeback,
     Idle,
     Batch,
+    /// A phase that only this lab has.
     Own,
 }
 
@@ -61,7 +64,8 @@ pub(super) fn run<S: Subject>(lab: &Lab, subject: &mut S, interlude: Interlude<'
     lab.network().set_crashed_traffic_arrives(random.random_bool(0.5));
     lab.network().keep_copies(COPIES);
     let first = subject.choose_group(random);
-    // In the other trials, the first fault hits servers that have no entry yet.
+    // A quarter of the trials skip this check, so that the first fault hits servers with empty
+    // logs.
     if random.random_bool(0.75) {
         subject.check_progress(&first, &first.everyone(), random);
     }
@@ -104,7 +108,7 @@ fn run_one<S: Subject>(phase: Phase, subject: &mut S, group: &Group<S::Kind>, ra
         Phase::Storm => {
             subject.begin_work(random);
             subject.storm(group, STORM_STEPS, random);
-            // They would go on for the rest of the trial, and double its cost.
+            // Duplicates would otherwise continue for the rest of the trial, and double its cost.
             group.network().set_duplicates(None);
         }
         Phase::Minority if 3 <= group.len() => lose_minority(subject, group, random),
@@ -123,8 +127,8 @@ fn run_one<S: Subject>(phase: Phase, subject: &mut S, group: &Group<S::Kind>, ra
     }
 }
 
-/// One fault comes again and again. In between, the servers get either a few requests or hardly
-/// any time.
+/// Repeats one fault many times. Between repetitions, the servers get either a few requests or only
+/// a short pause.
 fn flap<S: Subject>(subject: &mut S, group: &Group<S::Kind>, random: &mut Random) {
     let repeats = draw_count(group, &REPEATS);
     let hits_leader = random.random_bool(0.6);
@@ -164,7 +168,8 @@ fn flap<S: Subject>(subject: &mut S, group: &Group<S::Kind>, random: &mut Random
     say(group, "that fault ends");
 }
 
-/// The leader is replaced in the middle of its work, and then leads again with its old memory.
+/// Deposes the leader in the middle of its work, and then gets it elected again. It does not
+/// restart, so it still has the volatile state of its earlier leadership.
 fn come_back<S: Subject>(subject: &mut S, group: &Group<S::Kind>, random: &mut Random) {
     let election_time = Duration::from_secs(3) + 10 * round_trip(group);
     let leader = leader_of(group, &group.everyone());

@@ -1,4 +1,5 @@
-//! Raft alone under extreme parameters: its commands, and the service on top of it.
+//! Raft without a key/value service, under extreme parameters. The test submits the commands, and
+//! acts as the service that receives the applied entries.
 
 use std::time::Duration;
 
@@ -25,16 +26,16 @@ use crate::logs::{LogLoad, check_raft_logs};
 
 /// A stream of commands ends after this many, even if the first one is not applied yet.
 const STREAM_MAX: u64 = 3000;
-/// Each snapshot has all commands, so a batch may cause only this many.
+/// A batch may cause at most this many snapshots, because each snapshot contains all commands.
 const SNAPSHOTS_MAX: u64 = 60;
 const LARGE_COMMANDS_MAX: u32 = 1;
 
-/// One trial of a cluster of Rafts.
+/// Runs one trial of a cluster of Rafts.
 pub fn run_rafts(lab: &Lab) {
     run_rafts_as(lab, Trial::draw(lab));
 }
 
-/// The same with a chosen kind of trial.
+/// Runs one trial of a cluster of Rafts, of the given kind.
 pub fn run_rafts_as(lab: &Lab, trial: Trial) {
     RaftSubject::draw(lab, trial).run(lab, trial, &mut |_, _, _| {});
 }
@@ -48,7 +49,7 @@ pub struct RaftSubject {
     /// Ends the work in the background.
     stop: Flag,
     large_count: u32,
-    /// The commands of all batches so far.
+    /// The number of commands in all batches and streams so far.
     given_count: u32,
 }
 
@@ -59,7 +60,8 @@ impl RaftSubject {
         })
     }
 
-    /// `make` gets the drawn number of servers, and their snapshots.
+    /// Like `draw`, but `make` creates the cluster from the drawn number of servers and the drawn
+    /// snapshot interval.
     pub fn draw_with(
         lab: &Lab,
         trial: Trial,
@@ -68,7 +70,8 @@ impl RaftSubject {
         Self::draw_around(lab, |snapshots| make(trial.size(lab, &SERVERS) as usize, snapshots))
     }
 
-    /// `make` gets the drawn snapshots, and chooses the number of servers itself.
+    /// Like `draw_with`, but `make` gets only the snapshot interval, and chooses the number of
+    /// servers itself.
     pub fn draw_around(lab: &Lab, make: impl FnOnce(Option<Interval>) -> Cluster) -> Self {
         let entries =
             if lab.supports(Capability::Snapshots) { lab.draw(&SNAPSHOT_INTERVAL) } else { 0 };
@@ -95,7 +98,7 @@ impl RaftSubject {
         &self.cluster
     }
 
-    /// Takes `count` steps of the other randomized tests while commands come, and then ends all faults.
+    /// Runs `count` steps of random faults while commands are submitted, and then heals all faults.
     pub fn storm_with_work(&mut self, count: usize, random: &mut Random) {
         self.begin_work(random);
         self.storm(&self.cluster.clone(), count, random);
@@ -103,7 +106,7 @@ impl RaftSubject {
         self.end_work();
     }
 
-    /// The timeout for progress. A slow service may have to take the whole log first.
+    /// The timeout for progress. A slow service may first have to receive the whole log.
     pub fn patience(&self) -> Duration {
         let entries = self.given_count + self.cluster.applied().max_index() as u32;
         limits::patience(&self.cluster) + self.lag.delivery_time * entries
@@ -128,7 +131,7 @@ impl RaftSubject {
         command.into()
     }
 
-    /// Gives a command to every server that may lead, also to those that are cut off.
+    /// Submits a command to every server that may be a leader, including those that are cut off.
     fn give(cluster: &Cluster, command: &Command) {
         for server in cluster.all().filter(|server| cluster.is_serving(*server)) {
             cluster.start(server, command);
@@ -140,7 +143,7 @@ impl RaftSubject {
         draw_count(&self.cluster, &BATCH).min(most)
     }
 
-    /// Gives the commands of a batch to these `leaders`, and waits for none.
+    /// Submits a batch of commands to these `leaders`, without waiting for any to commit.
     pub fn give_batch(&mut self, leaders: &[usize], random: &mut Random) {
         let cluster = self.cluster.clone();
         let count = self.batch_count();
@@ -157,7 +160,8 @@ impl RaftSubject {
         }
     }
 
-    /// Commands keep coming until the servers have agreed on one. They must not wait for a pause.
+    /// Submits a steady stream of commands until some are applied. A leader must commit without
+    /// waiting for a pause in the stream.
     fn stream(&mut self) {
         let gap = Duration::from_micros(self.cluster.draw(&COMMAND_GAP).max(1000));
         say(&self.cluster, format!("commands come every {gap:?}, until the servers agree on one"));
@@ -191,8 +195,8 @@ impl RaftSubject {
         self.given_count += stream.join().expect("the stream ends") as u32;
     }
 
-    /// The messages for one command are lost for a moment, and no other command follows. A leader that
-    /// keeps its term must still commit it.
+    /// Submits one command and no other, and briefly drops the leader's messages. A leader that
+    /// keeps its term must still commit the command.
     fn lone_command(&mut self, random: &mut Random) {
         let cluster = self.cluster.clone();
         let leader = leader_of(&cluster, &cluster.everyone());
@@ -219,7 +223,8 @@ impl RaftSubject {
         }
     }
 
-    /// The service of one server takes nothing for a long time, while commands come.
+    /// Stops one server's service from receiving applied entries for a long time, while commands
+    /// are submitted.
     fn busy_service(&mut self, random: &mut Random) {
         let cluster = self.cluster.clone();
         let leader = leader_of(&cluster, &cluster.everyone());
@@ -231,7 +236,7 @@ impl RaftSubject {
         thread::sleep(time);
     }
 
-    /// A leader that is cut off collects a batch that it can never commit.
+    /// Cuts the leader off, and gives it a batch that it can never commit.
     fn lost_batch(&mut self, random: &mut Random) {
         let cluster = self.cluster.clone();
         let leader = leader_of(&cluster, &cluster.everyone());
@@ -242,7 +247,8 @@ impl RaftSubject {
         if cluster.quorum().is_reached_by(others.len()) {
             self.check_batch(&cluster, &others, random);
             if random.random_bool(0.5) {
-                // The next leader then begins far beyond the place where the logs agree.
+                // The next leader's `next_index` then starts far beyond the point where the logs
+                // match.
                 let next = leader_of(&cluster, &others);
                 say(&cluster, format!("leader {next} restarts"));
                 cluster.start_server(next);
@@ -324,7 +330,8 @@ impl Subject for RaftSubject {
         }
     }
 
-    /// Raft has no reads. A write gives one command to each leader, and takes about as long as a commit.
+    /// Starts a simulated client. Raft has no reads, so they do nothing. A write submits one
+    /// command to each leader, and then sleeps for about as long as a commit takes.
     fn start_client(&mut self, _: Clerk, work: Work) -> Option<usize> {
         let cluster = self.cluster.clone();
         let stop = self.stop.clone();
@@ -361,7 +368,7 @@ impl Subject for RaftSubject {
 
     fn check_all(&mut self, random: &mut Random) {
         let cluster = self.cluster.clone();
-        // Equal commands are still two commands.
+        // The same command is submitted twice, and must be applied at two indexes.
         let command = self.draw_command(random);
         self.check_progress(&cluster, &cluster.everyone(), random);
         if !has_large_requests(&cluster) {

@@ -1,7 +1,8 @@
-//! The crash loop that ends some trials of the services: a few writes, a restart, and so on.
+//! The crash loop that ends some trials of the services. It alternates a few writes with a restart.
 //!
-//! A restarted service has forgotten all that it has not saved, and passes through its old states again.
-//! So old requests may arrive during a recovery, and the log must stay small although no server runs for long.
+//! A restarted service loses its volatile state, and passes through its old states again as it
+//! replays its log. The loop checks that old requests do no harm during that recovery, and that the
+//! log stays small although no server runs for long.
 
 use std::time::Duration;
 
@@ -19,20 +20,23 @@ use crate::logs::{LOG_FACTOR_MAX, SNAPSHOT_LIMIT_MIN};
 use crate::plan::OCCASION_LIMIT;
 
 const TRIAL_ODDS: f64 = 0.2;
-/// Further restarts follow only while a snapshot is overdue, so they cost a correct service little.
+/// After this many restarts, the loop continues only while a snapshot is overdue. So it is short
+/// for a correct service.
 const RESTARTS_MIN: usize = 4;
 const RESTARTS_MAX: usize = 70;
-/// They stretch the replay of the log, which takes no virtual time otherwise.
+/// These stalls stretch the replay of the log, which otherwise takes no virtual time.
 const SLOW_REPLAY: Stalls = Stalls { one_in: 8, longest: Duration::from_millis(10) };
 
-/// The random numbers of this trial's crash loop, if it has one. They do not depend on earlier steps.
+/// Decides whether this trial has a crash loop, and if so returns its generator. The generator does
+/// not depend on earlier steps.
 pub(super) fn draw(lab: &Lab, trial: Trial) -> Option<Random> {
     let mut random = Random::seed_from_u64(labrt_host::random::stream("crash loop").random());
     let is_cheap = matches!(trial, Trial::Scenes) && has_budget(lab);
     (is_cheap && random.random_bool(TRIAL_ODDS)).then_some(random)
 }
 
-/// `work` waits for a few writes and reads. `disturb` runs when the first restarts have a new leader.
+/// Runs the crash loop. `work` does a few writes and reads, and waits for them. `disturb` runs
+/// after each of the first `RESTARTS_MIN` restarts, once there is a new leader.
 pub(super) fn run<K: GroupKind>(
     group: &Group<K>,
     seeds: &mut Random,

@@ -18,9 +18,11 @@ use crate::draw::Random;
 use crate::plan::{Fault, OCCASION_LIMIT, Step, Target};
 
 const SCHEDULES: usize = 3;
-/// The network keeps this many requests of each method in each fault schedule, and may repeat them later.
+/// In each fault schedule, the network keeps copies of this many requests per method, and may
+/// deliver them again later.
 const COPIES: usize = 6;
-/// A term and a vote alone change the saved state by less than this.
+/// A log counts as grown if the saved state grows by more than this. A new term and vote alone add
+/// less.
 const GROWTH_BYTES_MIN: usize = 200;
 
 /// Runs the fault schedules of one trial.
@@ -113,7 +115,8 @@ impl<S: Subject> Stage<'_, S> {
         self.repair();
     }
 
-    /// Returns whether the step has described a fault.
+    /// Executes `step`, and returns whether it injected a fault, judging by whether it described
+    /// one.
     fn take(&mut self, step: &Step) -> bool {
         let Self { subject, group, nemesis } = self;
         let count = group.taken_count();
@@ -149,8 +152,9 @@ impl<S: Subject> Stage<'_, S> {
         }
     }
 
-    /// Nothing disturbs the group for a long time, but its move may stay open. A log can only shrink
-    /// when its leader commits an entry of its own, so its limit holds only if it has grown meanwhile.
+    /// Runs a long quiet time without new faults. The group's move may stay unfinished. A log can
+    /// only shrink once its leader commits an entry of its own term, so its size is checked only if
+    /// it has grown meanwhile.
     fn lull(&mut self, workload: ClientWorkload, random: &mut Random) {
         let group = self.group;
         let largest = || group.all().map(|server| group.raft_state_bytes(server)).max();

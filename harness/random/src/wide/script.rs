@@ -1,8 +1,10 @@
-//! Draws the fault schedules of a trial. Each is a few steps, and a step combines one value of each factor:
-//! a strain, a fault with its moment, its sequel, and the workloads.
+//! Draws the fault schedules of a trial. A schedule has a few steps, and each step combines one
+//! value of every factor: a background fault (`strain`), a main fault with its trigger, a follow-up
+//! fault (`sequel`), and the workloads.
 //!
-//! A storm draws its faults one by one, and leaves the clients and the moves to chance. A step brings
-//! them together within a second or two, so a rare combination costs as little as a common one.
+//! The basic randomized tests draw faults one at a time, uncoordinated with clients and shard
+//! moves. A step here brings them together within a second or two, so a rare combination is as
+//! cheap to reach as a common one.
 
 use std::time::Duration;
 
@@ -17,7 +19,8 @@ use crate::plan::Target::{self, *};
 use crate::plan::{Features, OCCASION_LIMIT, Step};
 
 const STEPS: usize = 4;
-/// Clients cause most triggers at once, or not at all.
+/// How long a step waits for a trigger that is not part of an election. Clients cause most such
+/// triggers at once, or not at all.
 const SHORT_TIMEOUT: Duration = Duration::from_millis(250);
 
 pub(super) struct FaultSchedule {
@@ -25,27 +28,28 @@ pub(super) struct FaultSchedule {
     pub(super) steps: Vec<ScheduleStep>,
     /// The workload during a long quiet time at the end, if there is one.
     pub(super) lull: Option<ClientWorkload>,
-    /// Decides the group, and its moves.
+    /// The seed that selects the group and its shard moves.
     pub(super) seed: u64,
 }
 
 pub(super) struct ScheduleStep {
-    /// A fault that does not depose the leader.
+    /// A background fault that does not depose the leader.
     pub(super) strain: Option<Step>,
     /// The clients that begin before the fault, and those that begin after it.
     pub(super) workloads: [ClientWorkload; 2],
     pub(super) fault: Step,
-    /// A second fault, mostly at the moment when the group has found a new leader.
+    /// A follow-up fault, usually just after the group has elected a new leader.
     pub(super) sequel: Option<Sequel>,
     /// The time from the last fault, or from the election after it, to the end of all faults.
     pub(super) rest: Duration,
-    /// Whether all servers must then catch up. The next leader would set a stuck follower free.
+    /// Whether all servers must catch up after this step. A later leader change would mask a stuck
+    /// follower.
     pub(super) is_checked: bool,
     pub(super) seed: u64,
 }
 
 pub(super) struct Sequel {
-    /// The time from the fault, or from the election after it.
+    /// The pause after the main fault, or after the election that it causes.
     pub(super) pause: Duration,
     /// Whether the earlier faults end first.
     pub(super) heals: bool,
@@ -122,7 +126,8 @@ impl FaultSchedule {
         let has_clients = !features.clients || random.random_bool(0.8);
         let workloads = if has_clients { WORKLOADS } else { &[ClientWorkload::Nobody] };
         let has_lull = random.random_bool(0.25) && features.clients && features.snapshots;
-        // A client of a service does not see whether a follower keeps up.
+        // Only trials of Raft alone keep their leader: a service's clients cannot see whether a
+        // follower keeps up.
         let spares_leader = !features.clients && random.random_bool(0.35);
         Self {
             conditions: Conditions::draw(random),
@@ -178,7 +183,8 @@ impl ScheduleStep {
     }
 }
 
-/// Without snapshots, only their triggers change. So a failure that does not need them stays.
+/// Draws a trigger. It always draws twice, so that turning snapshots off replaces only the snapshot
+/// triggers. A failure that does not need snapshots then survives shrinking.
 fn draw_occasion(random: &mut Random, features: Features, spares_leader: bool) -> Occasion {
     let [with, without] = [true, false].map(|snapshots| {
         let mut occasions = Features { snapshots, ..features }.occasions();
@@ -192,7 +198,7 @@ fn is_of_election(occasion: Occasion) -> bool {
     matches!(occasion, Occasion::Candidacy | Occasion::Vote | Occasion::NewLeader)
 }
 
-/// One of these `faults`.
+/// Draws a step with one of these `faults`.
 fn draw_step(
     random: &mut Random,
     features: Features,

@@ -21,12 +21,12 @@ use super::trial::Trial;
 use crate::Features;
 use crate::draw::{Random, pick};
 
-/// One trial of a key/value service.
+/// Runs one trial of a key/value service.
 pub fn run_service(lab: &Lab) {
     run_service_as(lab, Trial::draw(lab));
 }
 
-/// The same with a chosen kind of trial.
+/// Runs one trial of a key/value service, of the given kind.
 pub fn run_service_as(lab: &Lab, trial: Trial) {
     trial.size(lab, &SIZE);
     let servers = trial.size(lab, &SERVERS) as usize;
@@ -89,8 +89,8 @@ impl Subject for Service {
         check_service_logs(cluster, connected);
     }
 
-    /// A write takes effect, but its clerk hears nothing for a long time. Much can happen before its
-    /// retry gets an answer.
+    /// Drops all replies to one clerk for a long time, although its write takes effect. Other
+    /// writes and a restart may happen before its retry gets a reply.
     fn own_phase(&mut self, cluster: &KvCluster, random: &mut Random) {
         let client = self.clients.take();
         let number = client.number;

@@ -34,14 +34,15 @@ fn move_time(shards: &Shards) -> Duration {
     Duration::from_millis(450) + 12 * round_trip(&shards.cluster)
 }
 
-/// A shared key, its owner, and another group.
+/// Draws a shared key, and returns it with its owner and another group.
 fn draw_move(shards: &Shards, random: &mut Random) -> (&'static str, GroupId, GroupId) {
     let key = pick(random, &shards.clients.shared_keys());
     let owner = shards.owner_of(key);
     (key, owner, shards.other_than(owner, random))
 }
 
-/// One message of a move is late. It arrives when the same shard makes the same move again.
+/// Holds one message of a shard move, and releases it when the same shard makes the same move
+/// again.
 fn late_message(shards: &mut Shards, random: &mut Random) {
     let cluster = shards.cluster.clone();
     let (key, giver, receiver) = draw_move(shards, random);
@@ -80,8 +81,8 @@ fn late_message(shards: &mut Shards, random: &mut Random) {
     cluster.mend();
 }
 
-/// One side of a move has no majority for a long time. The other side need not serve meanwhile
-/// (M13), but its log must stay small.
+/// Takes the majority from one side of a move for a long time. The other side need not serve
+/// meanwhile (M13), but its log must stay small.
 fn open_move(shards: &mut Shards, random: &mut Random) {
     const PUTS: u64 = 220;
     let cluster = shards.cluster.clone();
@@ -113,7 +114,7 @@ fn open_move(shards: &mut Shards, random: &mut Random) {
     shards.clients.finish(waiting, shards.patience());
 }
 
-/// Many configurations come while a group is down or does not reach the controller.
+/// Adds many configurations while a group is down or cannot reach the controller.
 fn missed_configurations(shards: &mut Shards, group: &ShardGroup, random: &mut Random) {
     let cluster = shards.cluster.clone();
     let is_cheap =
@@ -138,7 +139,8 @@ fn missed_configurations(shards: &mut Shards, group: &ShardGroup, random: &mut R
     cluster.mend();
 }
 
-/// A write takes effect, but its clerk hears nothing until the shard has moved a few times.
+/// Drops all replies to a clerk until its shard has moved a few times, although its write takes
+/// effect.
 fn retry_after_moves(shards: &mut Shards, random: &mut Random) {
     let cluster = shards.cluster.clone();
     let (key, ..) = draw_move(shards, random);
@@ -168,12 +170,12 @@ fn retry_after_moves(shards: &mut Shards, random: &mut Random) {
     shards.clients.finish(vec![waiting], shards.patience());
 }
 
-/// All moves have finished. Then a group must serve its shards while all other groups are down, and
-/// while the controller does not answer it.
+/// Waits for all moves to finish. Then checks that a group serves its shards while all other groups
+/// are down, and while it cannot reach the controller.
 fn serve_alone(shards: &mut Shards, random: &mut Random) {
     let cluster = shards.cluster.clone();
     let (key, owner, _) = draw_move(shards, random);
-    // No test can see whether a group has finished its moves, so it gets the whole time for them.
+    // No test can see whether a group has finished its moves, so wait for as long as they may take.
     let time = shards.patience() - Duration::from_secs(20);
     if Duration::from_secs(15) < time || !cluster.supports(Capability::ProgressInPartitions) {
         return late_message(shards, random);
@@ -198,8 +200,8 @@ fn serve_alone(shards: &mut Shards, random: &mut Random) {
     cluster.mend();
 }
 
-/// A crash loop of one group, while a shard moves in and out. The requests of these moves arrive again
-/// during each recovery.
+/// Runs a crash loop of one group while a shard moves in and out. The requests of these moves
+/// arrive again during each recovery.
 pub(super) fn restart_between_moves(shards: &mut Shards, random: &mut Random) {
     let cluster = shards.cluster.clone();
     let (staying_key, id, partner) = draw_move(shards, random);
@@ -228,8 +230,8 @@ pub(super) fn restart_between_moves(shards: &mut Shards, random: &mut Random) {
     });
 }
 
-/// Writes `key` until `group` saves a snapshot, so that a restart takes it back into its open move. Then ends
-/// all cuts. The group need not serve before that (M13).
+/// Writes `key` until `group` saves a snapshot, so that a restart takes it back into its unfinished
+/// move. Then restores all links. The group need not serve before that (M13).
 fn snapshot_open_move(shards: &mut Shards, group: &ShardGroup, key: &'static str) {
     const PUTS: u64 = 60;
     thread::sleep(move_time(shards) / 2);
@@ -244,7 +246,8 @@ fn snapshot_open_move(shards: &mut Shards, group: &ShardGroup, key: &'static str
     shards.clients.finish(vec![puts], shards.patience());
 }
 
-/// All groups leave, and then one joins. It must serve new keys. MIT's lab lets it lose the old ones.
+/// Lets all groups leave, and then one join. That group must serve new keys. MIT's lab lets it lose
+/// the old ones.
 pub(super) fn leave_and_return(shards: &mut Shards) {
     let cluster = shards.cluster.clone();
     let next = A + cluster.random(0..cluster.groups().len() as GroupId);

@@ -1,4 +1,5 @@
-//! The moves of a fault schedule: which side of a move its group is on, and what keeps that move open.
+//! The shard moves of a fault schedule: which side of a move the group is on, and which obstacle
+//! keeps that move from finishing.
 
 use std::time::Duration;
 
@@ -30,7 +31,8 @@ const OBSTACLES: &[Option<Obstacle>] = &[
     Some(Obstacle::PartnerDown),
 ];
 
-/// Chooses the group of a fault schedule. If an obstacle will keep a move of that group open, begins the move.
+/// Chooses the group of a fault schedule. If the schedule has an obstacle, also begins the move
+/// that it blocks.
 pub(super) fn open(shards: &mut Shards, random: &mut Random) -> ShardGroup {
     let cluster = shards.cluster.clone();
     let key = pick(random, &shards.clients.shared_keys());
@@ -78,12 +80,12 @@ fn obstruct(shards: &Shards, obstacle: Obstacle, id: GroupId, partner: GroupId) 
     keep(shards);
 }
 
-/// Moves the shard of `key` from the group to its partner, or to the group from wherever it is.
+/// Moves the shard of `key` to `partner` if group `id` owns it, and otherwise to group `id`.
 fn move_on(shards: &Shards, key: &str, id: GroupId, partner: GroupId) {
     shards.move_key(key, if shards.owner_of(key) == id { partner } else { id });
 }
 
-/// Sets the obstacle up again, because the end of other faults also ends all cuts.
+/// Sets the obstacle up again, because healing the other faults also restores all links.
 pub(super) fn keep(shards: &Shards) {
     let Some(ScheduledMove { id, partner, obstacle: Some(obstacle), .. }) = shards.schedule else {
         return;
@@ -100,8 +102,8 @@ pub(super) fn keep(shards: &Shards) {
     }
 }
 
-/// Sometimes the obstacle goes, so that the move and the fault of the step meet. Without an obstacle,
-/// most steps have a move of their own.
+/// Sometimes removes the obstacle, so that the move coincides with the step's fault. Without an
+/// obstacle, most steps begin a move of their own.
 pub(super) fn begin_schedule_step(shards: &mut Shards, random: &mut Random) {
     let is_left_out = shards.cluster.begin_step().is_some();
     if is_left_out {

@@ -19,12 +19,12 @@ use super::{restarts, shard_schedules};
 use crate::draw::{Random, millis_up_to, pick};
 use crate::{Conditions, Features, MoveStep, ShardNemesis};
 
-/// One trial of a sharded service.
+/// Runs one trial of a sharded service.
 pub fn run_shards(lab: &Lab) {
     run_shards_as(lab, Trial::draw(lab));
 }
 
-/// The same with a chosen kind of trial.
+/// Runs one trial of a sharded service, of the given kind.
 pub fn run_shards_as(lab: &Lab, trial: Trial) {
     trial.size(lab, &SIZE);
     let [groups, servers, more] =
@@ -58,7 +58,7 @@ pub fn run_shards_as(lab: &Lab, trial: Trial) {
 impl Subject for Shards {
     type Kind = ShardKv;
 
-    /// Mostly an owner of the clients' keys.
+    /// Usually chooses a group that owns one of the clients' keys.
     fn choose_group(&self, random: &mut Random) -> ShardGroup {
         let owner = self.owner_of(pick(random, &self.clients.shared_keys()));
         let other = self.other_than(owner, random);
@@ -99,7 +99,8 @@ impl Subject for Shards {
         }
     }
 
-    /// The leader has just begun a move. Its successor often cannot finish that move.
+    /// Begins a move just before the leader is deposed. Its successor often cannot reach the other
+    /// group, and so cannot finish that move.
     fn before_comeback(&mut self, group: &ShardGroup, leader: usize, random: &mut Random) {
         let (_, partner) = self.move_at(group.gid(), random);
         if random.random_bool(0.7) {
@@ -162,7 +163,8 @@ impl Subject for Shards {
         shard_schedules::clear(self);
     }
 
-    /// A group that is stuck in an old move cannot take part in a last move of all shards.
+    /// Moves every shard once more, and then reads the keys. That exposes a group that is stuck in
+    /// an old move.
     fn check_all(&mut self, random: &mut Random) {
         let count = self.cluster.groups().len() as GroupId;
         if self.cluster.begin_step().is_none() {

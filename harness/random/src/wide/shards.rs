@@ -10,7 +10,7 @@ use super::limits::{self, round_trip};
 use crate::ShardNemesis;
 use crate::draw::{Random, pick};
 
-/// A failed trial should not go on for longer than this.
+/// A cap on the timeout for progress, so that a failing trial does not run for too long.
 const TIMEOUT_MAX: Duration = Duration::from_secs(900);
 
 pub(super) struct Shards {
@@ -20,7 +20,8 @@ pub(super) struct Shards {
     pub(super) schedule: Option<ScheduledMove>,
 }
 
-/// The shard of `key` moves between group `id`, which the fault schedule is about, and its `partner`.
+/// The move of a fault schedule: the shard of `key` moves between group `id`, which gets the
+/// faults, and its `partner`.
 #[derive(Clone, Copy)]
 pub(super) struct ScheduledMove {
     pub(super) key: &'static str,
@@ -29,7 +30,7 @@ pub(super) struct ScheduledMove {
     pub(super) obstacle: Option<Obstacle>,
 }
 
-/// The reason why a move stays open.
+/// The fault that keeps a move from finishing.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Obstacle {
     Cut,
@@ -41,7 +42,8 @@ pub(super) enum Obstacle {
 }
 
 impl Shards {
-    /// A group may have to work through all configurations first, and may send one key at a time.
+    /// The timeout for progress. A group may first have to work through all configurations, and may
+    /// send one key at a time.
     pub(super) fn patience(&self) -> Duration {
         let pieces = (SHARD_COUNT + self.clients.key_count()) as u32;
         let piece_time = Duration::from_millis(100) + 5 * round_trip(&self.cluster);

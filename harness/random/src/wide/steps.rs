@@ -1,4 +1,4 @@
-//! Small steps that the phases of all labs take.
+//! Small helpers that the phases of all labs share.
 
 use std::sync::atomic::{AtomicU32, Ordering};
 use std::time::Duration;
@@ -11,7 +11,8 @@ use labrt::thread;
 use super::limits::{patience, round_trip};
 use crate::draw::{Random, millis_up_to};
 
-/// Describes the next part of a phase.
+/// Adds `text` to the steps that a failure lists, with the group's name if the run has several
+/// groups.
 pub(super) fn say<K: GroupKind>(group: &Group<K>, text: impl AsRef<str>) {
     group.describe_phase(&group.with_label(text.as_ref()));
 }
@@ -20,7 +21,7 @@ pub(super) fn leader_of<K: GroupKind>(group: &Group<K>, among: &[usize]) -> usiz
     group.leader_within(patience(group), among)
 }
 
-/// Holds the next few replies of its peers to `server`.
+/// Holds the next few replies that `server` gets from its peers.
 pub(super) fn hold_some_replies<K: GroupKind>(group: &Group<K>, server: usize) -> Hold {
     let count = AtomicU32::new(0);
     group.hold(move |it| {
@@ -29,7 +30,7 @@ pub(super) fn hold_some_replies<K: GroupKind>(group: &Group<K>, server: usize) -
     })
 }
 
-/// Lets the requests that the network has kept arrive again.
+/// Delivers the requests that the network has kept copies of again.
 pub fn repeat_old_requests(world: &World, random: &mut Random) {
     if !world.supports(Capability::Duplicates) {
         return;

@@ -1,4 +1,4 @@
-//! The part of a trial that differs between the labs.
+//! The `Subject` trait: the part of a trial that differs between the labs.
 
 use lab_cluster::{Group, GroupKind};
 
@@ -11,12 +11,12 @@ pub(super) enum Request {
     Write,
 }
 
-/// The work of a client. It gets a function that makes one request, and waits for the answer.
+/// The work of a client. Its argument is a function that makes one request and waits for the reply.
 pub(super) type Work = Box<dyn FnOnce(&mut dyn FnMut(Request)) + Send>;
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Clerk {
-    /// It remembers a leader and a configuration, which may be old ones.
+    /// A long-lived clerk, whose cached leader and configuration may be stale.
     Regular,
     New,
 }
@@ -25,7 +25,7 @@ pub(super) enum Clerk {
 pub(super) trait Subject {
     type Kind: GroupKind;
 
-    /// The group that the next phase is about.
+    /// Chooses the group that the next phase acts on.
     fn choose_group(&self, random: &mut Random) -> Group<Self::Kind>;
 
     fn features(&self) -> Features;
@@ -33,10 +33,11 @@ pub(super) trait Subject {
     /// Starts a little work in the background. It need not make progress.
     fn begin_work(&mut self, random: &mut Random);
 
-    /// Ends that work. A majority of each group is connected, so waiting operations must end.
+    /// Ends the background work. A majority of each group is connected, so pending operations must
+    /// finish.
     fn end_work(&mut self);
 
-    /// A few requests must succeed. The `connected` servers of `group` are a majority.
+    /// Checks that a few requests succeed. The `connected` servers of `group` are a majority.
     fn check_progress(
         &mut self,
         group: &Group<Self::Kind>,
@@ -44,22 +45,24 @@ pub(super) trait Subject {
         random: &mut Random,
     );
 
-    /// A batch of requests must succeed, under the same condition.
+    /// Checks that a batch of requests succeeds. The `connected` servers are a majority.
     fn check_batch(&mut self, group: &Group<Self::Kind>, connected: &[usize], random: &mut Random);
 
-    /// The logs of the `connected` servers must be within their limit.
+    /// Checks that the logs of the `connected` servers are within their size limit.
     fn check_logs(&self, _group: &Group<Self::Kind>, _connected: &[usize]) {}
 
     /// Gives `group` something to do that no client asks for, such as a move.
     fn stir(&mut self, _group: &Group<Self::Kind>, _random: &mut Random) {}
 
-    /// `leader` is about to lose its leadership for a while. The subject may aim at that moment.
+    /// Called just before `leader` is deposed for a while, so that the lab can start work that this
+    /// interrupts.
     fn before_comeback(&mut self, _: &Group<Self::Kind>, _leader: usize, _: &mut Random) {}
 
-    /// The servers whose replies are slow must catch up. All servers are connected.
+    /// Checks that the servers with slow replies catch up. All servers are connected.
     fn check_slow_servers(&mut self) {}
 
-    /// Takes `count` steps of the other randomized tests, and then ends all faults.
+    /// Runs `count` steps of random faults, as in the basic randomized tests, and then heals all
+    /// faults.
     fn storm(&mut self, group: &Group<Self::Kind>, count: usize, random: &mut Random) {
         let plan = Plan::draw(random, self.features(), count);
         let mut nemesis = Nemesis::new(group);
@@ -69,31 +72,32 @@ pub(super) trait Subject {
         nemesis.heal();
     }
 
-    /// A phase that only this lab has. It ends all its faults.
+    /// Runs a phase that only this lab has. The phase must heal all its faults.
     fn own_phase(&mut self, group: &Group<Self::Kind>, random: &mut Random);
 
     /// Starts a client in the background, until [`Subject::end_work`]. Returns its number, if the lab
     /// has clients.
     fn start_client(&mut self, clerk: Clerk, work: Work) -> Option<usize>;
 
-    /// The number of those clients that have not ended yet.
+    /// The number of clients from `start_client` that have not finished yet.
     fn busy_count(&mut self) -> usize;
 
-    /// A fault of `server` that only this lab has. It ends with the cuts of the network.
+    /// Injects a fault at `server` that only this lab has. The fault ends when the network's links
+    /// are restored.
     fn disturb(&mut self, _: &Group<Self::Kind>, _server: usize, _: &mut Random) {}
 
-    /// All servers must catch up without new requests. All faults have ended.
+    /// Checks that all servers catch up without new requests. All faults have ended.
     fn check_followers(&self) {}
 
-    /// Chooses the group of a fault schedule, and may begin a move that stays open.
+    /// Chooses the group of a fault schedule, and may begin a move that cannot finish yet.
     fn open_schedule(&mut self, random: &mut Random) -> Group<Self::Kind> {
         self.choose_group(random)
     }
 
-    /// A step begins, and the lab may add a move.
+    /// Called when a step of a fault schedule begins, so that the lab can add a move.
     fn begin_schedule_step(&mut self, _: &mut Random) {}
 
-    /// All cuts have just ended, but those that keep a move open must stay.
+    /// Called after all links were restored, so that the lab can again cut those that block a move.
     fn keep_schedule(&self) {}
 
     /// Lets the earlier requests between groups arrive again.

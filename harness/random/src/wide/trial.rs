@@ -8,7 +8,8 @@ use super::interlude::Interlude;
 use super::subject::Subject;
 use super::{phases, schedules};
 
-/// Phases cost several times as much, so both kinds get about the same CPU time.
+/// How many of 1000 trials use fault schedules. A trial of phases costs several times as much, so
+/// both kinds get about the same CPU time.
 const SCHEDULES_OF_1000: u32 = 780;
 
 /// A kind of trial.
@@ -21,7 +22,8 @@ pub enum Trial {
 }
 
 impl Trial {
-    /// Under the real clock a trial has no fault schedules, because their moments would not repeat.
+    /// Draws the kind of trial. The real clock never gets fault schedules, because their timing
+    /// would not be reproducible.
     pub fn draw(lab: &Lab) -> Self {
         if clock() == Some(Clock::Virtual) && lab.chance(SCHEDULES_OF_1000) {
             Self::Scenes
@@ -30,7 +32,7 @@ impl Trial {
         }
     }
 
-    /// The value of a parameter that multiplies the cost of every message. Fault schedules keep it low.
+    /// Draws a parameter that multiplies the cost of every message. Fault schedules keep it low.
     pub(super) fn size(self, lab: &Lab, dimension: &'static Dimension) -> u64 {
         let level_max = match self {
             Self::Episodes => usize::MAX,

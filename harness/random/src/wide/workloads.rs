@@ -12,11 +12,12 @@ use rand::{RngExt, SeedableRng};
 use super::subject::{Clerk, Request, Subject};
 use crate::draw::{Random, pick};
 
-/// A client that waits tries again and again, which costs time. So no others join this many.
+/// No new clients start while this many are busy, because a waiting client keeps retrying, which
+/// costs CPU time.
 const WAITING_MAX: usize = 3;
 /// A client waits at most this long for a new leader.
 const ELECTION_TIME: Duration = Duration::from_millis(1500);
-/// The length of a quiet time. A log that grows all the time exceeds its limit by then.
+/// The length of a quiet time. It is long enough for a steadily growing log to exceed its limit.
 pub(super) const LULL: Duration = Duration::from_secs(10);
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -30,9 +31,10 @@ pub(super) enum ClientWorkload {
     Rivals,
     /// Reads and writes with pauses, for as long as an election takes.
     Steady,
-    /// The same with reads only.
+    /// Like `Steady`, but with reads only.
     Reader,
-    /// A new client writes at the next leader. Then one that knew the last leader reads at once.
+    /// A new client writes to the next leader. Then a client that knew the previous leader reads at
+    /// once.
     Handover,
     /// The replies to a write are lost, while another client writes.
     Unanswered,
@@ -55,7 +57,7 @@ pub(super) const WORKLOADS: &[ClientWorkload] = &[
     ClientWorkload::Unanswered,
 ];
 
-/// Starts clients with `workload`. They end by themselves when their requests do.
+/// Starts clients with `workload`. Each client stops after its last request.
 pub(super) fn begin<S: Subject>(
     workload: ClientWorkload,
     subject: &mut S,
