@@ -1,14 +1,14 @@
-//! The harness: everything that scenarios are written with.
+//! The harness: the library that test scenarios are written with.
 //!
-//! A scenario is a function that gets a [`cluster::Lab`], makes a cluster, disturbs it, and checks
-//! what it does. A [`Test`] gives it a name, and [`main`] runs a list of tests. `CONTRIBUTING.md`
-//! shows how to write one.
+//! A scenario is a function that gets a [`cluster::Lab`], creates a cluster, injects faults, and
+//! checks the cluster's behaviour. A [`Test`] gives it a name, and [`main`] runs a list of tests.
+//! `CONTRIBUTING.md` shows how to write one.
 //!
 //! * [`cluster`] starts, connects, crashes and calls servers. Start here.
 //! * [`random`] draws faults from the seed, for randomized tests.
 //! * [`rules`] has the rules, and the checkers that watch every cluster.
 //! * [`messages`] reads the messages of a submission without knowing their types.
-//! * [`linearizability`] judges the answers of a service.
+//! * [`linearizability`] checks the histories of a service's clients.
 //!
 //! # Not in this crate
 //! Tests and points: they are in `tests/`. This crate does not know the types of a submission, and
@@ -51,7 +51,7 @@ pub mod messages {
     pub use lab_messages::{EntryId, Envelope, Field, Kind, Zeros, request_term};
 }
 
-/// The rules, the ways to break them, and the checks that a scenario can call.
+/// The rules, the kinds of violations, and the checks that a scenario can call.
 pub mod rules {
     #[doc(hidden)]
     pub use lab_rules::LabOnly;

@@ -1,8 +1,8 @@
 //! The logger behind the macros of the crate `log`.
 //!
-//! Its lines go into the picture, and to stderr if `RUST_LOG` is set. It always says that every level
-//! is enabled, and filters later. So the arguments of a statement are evaluated in every run, and a run
-//! is the same whatever the filter is.
+//! Log lines go into the picture, and to stderr if `RUST_LOG` is set. The logger reports every
+//! level as enabled, and filters later. So the arguments of a log statement are evaluated in every
+//! run, and the filter cannot change a run.
 
 use std::io::{self, Write};
 use std::sync::OnceLock;
@@ -32,7 +32,7 @@ pub(crate) fn install() {
     }
 }
 
-/// A person reads the output of this process.
+/// Lets log lines go to stderr. Call it when a person reads the output of this process.
 pub(crate) fn print_lines() {
     HAS_READER.store(true, Ordering::Relaxed);
 }

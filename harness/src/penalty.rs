@@ -9,7 +9,8 @@ use crate::test::{Approach, Battery, Test};
 
 impl Test {
     /// Whether this test fails if a checker finds `breach`. Otherwise the violation is a warning. A
-    /// violation that the scenario finds itself always fails the test, unless it is a mere cost.
+    /// violation that the scenario finds itself always fails the test, unless it is a *cost*: one
+    /// that only wastes work or time.
     pub fn fails_for(&self, breach: Breach) -> bool {
         if breach.is_cost {
             return !self.names_costs || self.breaches.is_some_and(|named| named.contains(&breach));
@@ -29,13 +30,15 @@ impl Test {
         self.names_costs && self.approach != Approach::Classic
     }
 
-    /// The reason why a failed trial is minor. `None` if it costs its points in full.
+    /// Classifies a failed trial as minor, with the reason. Returns `None` if the failure costs the
+    /// test's full points.
     pub(crate) fn minor(&self, failure: FailureKind, notes: &Notes) -> Option<Minor> {
         if !self.has_minor_failures() || self.is_control {
             return None;
         }
         let (kind, rules, risk) = match (failure, &notes.violation) {
-            // Otherwise a submission could hide its messages and lose only one rule's points.
+            // Unreadable messages are never minor. Otherwise a submission could hide its messages
+            // and lose only one rule's points.
             (FailureKind::Host, Some(it)) if it.breach.is_unreadable() => return None,
             (FailureKind::Host, Some(it)) => (it.minor_kind(), it.rules(), it.risk()),
             (FailureKind::WaitUnderLock, _) => {
@@ -43,7 +46,8 @@ impl Test {
             }
             _ => (None, Vec::new(), "a correct peer of another design could stop this server"),
         };
-        // A deferred violation is from the time before the script.
+        // A deferred violation happened before the scripted peers took over, so it does not depend
+        // on them.
         let breach = |violation: &Option<Violation>| violation.as_ref().map(|it| it.breach);
         let is_deferred =
             notes.deferred.is_some() && breach(&notes.deferred) == breach(&notes.violation);
@@ -58,7 +62,8 @@ impl Test {
 }
 
 impl<'a> Battery<'a> {
-    /// The first test that aims at `breach`. A classic test can aim at a cost.
+    /// The first targeted test that fails for `breach`. If `breach` only wastes work or time, any
+    /// kind of test qualifies.
     pub(crate) fn test_aimed_at(&self, breach: Breach) -> Option<&'a Test> {
         let can_aim = |test: &Test| breach.is_cost || test.approach == Approach::Aimed;
         self.tests.iter().find(|test| can_aim(test) && test.fails_for(breach))

@@ -26,51 +26,54 @@ pub struct Test {
     pub name: &'static str,
     /// The part of the lab.
     pub part: &'static str,
-    /// The title, mostly from the classic battery.
+    /// The title, usually the one from MIT's tests.
     pub title: &'static str,
     /// The rules that the test is about, the main one first.
     pub rules: &'static [&'static str],
     /// The latent violations and deviations that fail a targeted test. With `None`, the latent
     /// violations of its rules do. See [`Test::fails_for`].
     pub breaches: Option<&'static [Breach]>,
-    /// Whether a mere cost fails it only if `breaches` names that cost. Otherwise each cost does, and
-    /// no failure is minor.
+    /// Whether a *cost*, a violation that only wastes work or time, fails the test only if
+    /// `breaches` lists it. Otherwise every cost fails the test, and no failure is minor.
     pub names_costs: bool,
     /// The feature that cargo needs to build this test.
     pub feature: Option<&'static str>,
     /// The steps of the test.
     pub scenario: fn(&Lab),
-    /// How it looks for bugs.
+    /// How the test looks for bugs.
     pub approach: Approach,
-    /// The students' crates whose servers or clerks it starts. It gets no others. If this is empty, it
-    /// gets all that the submission has.
+    /// The students' crates whose servers or clerks the test starts. It has no access to others. An
+    /// empty list means all crates of the submission.
     pub crates: &'static [StudentCrate],
-    /// Whether it can only judge messages with the field names of Figure 2.
+    /// Whether the test can only check messages that use the field names of Figure 2.
     pub needs_figure2: bool,
-    /// Whether it needs a shard controller or a sharded service. `cargo test` shows it as ignored
-    /// if a submission has neither.
+    /// Whether the test needs a shard controller or a sharded service. `cargo test` shows it as
+    /// ignored if a submission has neither.
     pub needs_sharding: bool,
-    /// Whether it needs the crate of lab 1. `cargo test` shows it as ignored if a submission has none.
+    /// Whether the test needs the crate of lab 1. `cargo test` shows it as ignored if a submission
+    /// has none.
     pub needs_kvsrv: bool,
-    /// Whether the run is a control: it fails at its end, even if the servers are correct. A
-    /// submission cannot find out that it is one.
+    /// Whether the run is a control: it fails at its end even if the servers are correct, so a pass
+    /// reveals tampering. A submission cannot detect that a run is a control.
     pub is_control: bool,
     /// Whether a randomized test under the virtual clock reports its coverage points, in
-    /// [`TestRun::coverage`](crate::TestRun::coverage). That costs time, and changes no step.
+    /// [`TestRun::coverage`](crate::TestRun::coverage). Measuring costs time, but does not change
+    /// the run.
     pub measures_coverage: bool,
-    /// Whether the replay of a failure formats the servers' state. Only a `Debug` that has ended an
-    /// earlier process turns this off.
+    /// Whether the replay of a failure formats the servers' state. This is turned off only after a
+    /// submission's `Debug` implementation has ended an earlier process.
     #[doc(hidden)]
     pub records_state: bool,
-    /// Whether it ignores limits on counts and sizes. A grader sets this under the real clock.
+    /// Whether the test ignores limits on counts and sizes. A grader sets this under the real
+    /// clock.
     #[doc(hidden)]
     pub ignores_amounts: bool,
     /// Sets options that only this test needs.
     pub configure: fn(&mut RunConfig),
-    /// The requirement that it is about, if MIT's course does not have that.
+    /// The requirement that the test checks, if MIT's course does not have that requirement.
     #[doc(hidden)]
     pub lab_only: Option<LabOnly>,
-    /// It cannot reach its goal without these.
+    /// The capabilities without which the test cannot reach its goal.
     #[doc(hidden)]
     pub needs: &'static [Capability],
 }
@@ -78,13 +81,15 @@ pub struct Test {
 /// How a test looks for bugs.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Approach {
-    /// It follows a test of MIT's lab. Only harm, or a limit that it states, fails it.
+    /// A classic test, which follows one of MIT's. It fails only for harm, or for a limit that it
+    /// states.
     Classic,
     /// A targeted test: it sets up its precondition, and names the violations that fail it.
     Aimed,
-    /// The seed draws the whole run, and every latent violation fails it.
+    /// A randomized test: the seed determines the whole run, and every latent violation fails it.
     Random {
-        /// How many short trials are one run under the virtual clock. The real clock has one.
+        /// The number of short trials in one run under the virtual clock. Under the real clock, a
+        /// run is one trial.
         trials: u32,
     },
 }
@@ -135,8 +140,9 @@ impl Test {
         Self { breaches: Some(breaches), ..self }
     }
 
-    /// The same test with the battery's penalties. It only warns of the costs that [`Test::failing_for`]
-    /// does not name. Unless it is a classic test, a failure without harm is minor.
+    /// The same test with the battery's penalties. A violation that only wastes work or time is a
+    /// warning unless [`Test::failing_for`] lists it. Except in a classic test, a failure without
+    /// harm is minor.
     pub const fn naming_costs(self) -> Self {
         Self { names_costs: true, ..self }
     }
@@ -148,7 +154,8 @@ impl Test {
 
     /// The same test, which starts servers or clerks of these crates, and of no other.
     ///
-    /// The grader does not see this in a hidden test. It reads the key `crate` of the test's part.
+    /// The grader cannot see this list for a hidden test. It reads the key `crate` of the test's
+    /// part instead.
     pub const fn running(mut self, crates: &'static [StudentCrate]) -> Self {
         self.crates = crates;
         let mut rest = crates;
@@ -193,7 +200,7 @@ impl Test {
         Self { needs, ..self }
     }
 
-    /// The same test, whose runs have at most this many trials if it is a random one.
+    /// The same test, limited to `most` trials per run if it is randomized.
     pub(crate) fn with_trials_max(self, most: Option<NonZeroU32>) -> Self {
         match (self.approach, most) {
             (Approach::Random { trials }, Some(most)) => {
@@ -213,7 +220,8 @@ impl Test {
 
     /// Whether `submission` lacks the optional lab that this test is about.
     pub(crate) fn is_ignored_for(&self, submission: Submission) -> bool {
-        // The two flags are for tests that name no crates. A further lab needs no flag.
+        // The two flags serve tests that list no crates. A new optional lab needs no flag of its
+        // own.
         self.crates.iter().any(|krate| submission.lacks_lab_of(*krate))
             || (self.needs_sharding && !submission.has_sharding())
             || (self.needs_kvsrv && !submission.has_kvsrv())

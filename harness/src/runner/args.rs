@@ -51,7 +51,7 @@ pub(super) enum NotRun {
 }
 
 impl Args {
-    /// The arguments of this process. A flag wins over its variable.
+    /// Parses the arguments of this process. A flag overrides its environment variable.
     pub(super) fn of_process() -> Result<Self, NotRun> {
         let mut args = Self::of(std::env::args_os().skip(1))?;
         let libtest = &mut args.libtest;
@@ -96,8 +96,8 @@ impl Args {
         !self.libtest.quiet && self.libtest.format.is_none_or(|it| it == FormatSetting::Pretty)
     }
 
-    /// Whether to list or run a test that is selected. Tests are ignored if the submission lacks their
-    /// part.
+    /// Whether to list or run a selected test: `--ignored` keeps only the ignored ones. A test is
+    /// ignored if the submission lacks its lab.
     pub(super) fn wants(&self, is_ignored: bool) -> bool {
         is_ignored || !self.libtest.ignored
     }
@@ -125,7 +125,8 @@ fn variable(name: &str) -> Option<String> {
     std::env::var(name).ok().filter(|value| !value.is_empty())
 }
 
-/// The value of a flag, or else that of its variable. `hint` replaces the message of a wrong value.
+/// The value of `flag`, or else of the environment variable `name`. A non-empty `hint` replaces the
+/// parser's error message.
 fn or_variable<T>(flag: Option<T>, name: &str, hint: &str) -> Result<Option<T>, NotRun>
 where
     T: std::str::FromStr<Err: ToString>,

@@ -15,7 +15,7 @@ pub(super) fn closing_line(seen: &Notes) -> String {
     }
 }
 
-/// Explains the numbers of each form of the line, once.
+/// Prints an explanation of the numbers, once for each form of the closing line.
 #[derive(Default)]
 pub(super) struct Legend {
     printed: Vec<&'static str>,

@@ -22,7 +22,8 @@ const USAGE: u8 = 2;
 
 /// The main function of a battery binary. Tests `submission` with the arguments of the process.
 pub fn main(battery: Battery<'_>, submission: Submission) -> ExitCode {
-    // This must come before any code of the submission, which could read the order.
+    // Read the grader's order before any code of the submission runs, because that code could read
+    // it too.
     if let Some(answered) = answer(battery, submission) {
         return answered;
     }
@@ -74,7 +75,8 @@ fn selected<'a>(
         .filter(move |test| args.selects(test.name) && args.wants(test.is_ignored_for(submission)))
 }
 
-/// Lists the selected tests as `libtest-mimic` does, which would panic if the reader is `head`.
+/// Lists the selected tests in the format of `libtest-mimic`, whose own listing would panic on a
+/// closed pipe, as with `head`.
 fn list(battery: Battery<'_>, args: &Args, submission: Submission) {
     let lines = selected(battery, args, submission).map(|test| format!("{}: test\n", test.name));
     let _ = io::stdout().write_all(lines.collect::<String>().as_bytes());
@@ -99,7 +101,7 @@ fn run_here(battery: Battery<'_>, args: &Args, submission: Submission, replay: R
         }
         print!("{}", run.text);
         if run.verdict != Outcome::Pass || args.libtest.show_output {
-            // With another framework or another hash, a replay is not the same run.
+            // A replay is the same run only if the framework version and the event hash match.
             let hash = match replay.clock {
                 Clock::Virtual => format!(", event hash {:016x}", run.event_hash),
                 Clock::Real => String::new(),
@@ -111,7 +113,7 @@ fn run_here(battery: Battery<'_>, args: &Args, submission: Submission, replay: R
         {
             println!("note    no evidence could be written to {}: {error}", file.display());
         }
-        // This comes before the picture, during which the process may die.
+        // Send the result first, because the process may die while it records the picture.
         if args.as_child {
             process::tell_parent(&run, replay.clock);
         }
@@ -123,8 +125,8 @@ fn run_here(battery: Battery<'_>, args: &Args, submission: Submission, replay: R
     has_passed
 }
 
-/// Names the things in the working tree that cargo skips, that the lab cannot control, or that a grading
-/// refuses.
+/// Warns about code in the working tree that cargo skips, that the simulation cannot control, or
+/// that the grader rejects.
 fn warn_of_sources(args: &Args) {
     let workspace = folders::own_workspace();
     let skipped = lab_bans::skipped_unit_tests(&workspace);

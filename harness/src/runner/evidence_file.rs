@@ -7,7 +7,8 @@ use lab_history::Evidence;
 use lab_record::evidence::{Fit, Operation};
 use serde_json::{Value, json};
 
-/// Without evidence, it removes the file of an earlier run.
+/// Writes `evidence` to `file` as JSON. Without evidence, it removes the file that an earlier run
+/// may have left.
 pub(super) fn write(file: &Path, evidence: Option<&Evidence>) -> io::Result<()> {
     let Some(Evidence { key, operations, order, blocked, values, answer }) = evidence else {
         return if file.is_file() { fs::remove_file(file) } else { Ok(()) };

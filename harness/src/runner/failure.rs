@@ -1,4 +1,4 @@
-//! Collects what a failed trial has left behind, as a [`lab_record::Failure`].
+//! Builds the report of a failed trial, a [`lab_record::Failure`].
 
 use lab_cluster::{Notes, ServerStatus};
 use lab_diagnosis::{Diagnosis, RuleId};
@@ -17,7 +17,7 @@ use crate::test::Test;
 
 const OWN_PANIC: &str =
     "this is a bug of the lab, and tells you nothing about your code; please report it";
-/// Go's runtime reports the end of its memory like a panic, with this message.
+/// Go's runtime reports running out of memory as a panic with this message.
 const GO_OUT_OF_MEMORY: &str = "fatal error: out of memory";
 const FINDINGS_MAX: usize = 8;
 /// A failure lists only the last steps of a randomized test.
@@ -151,7 +151,7 @@ impl Report<'_> {
         first.is_some_and(|it| it.is_safety() && !it.is_own_limit && !it.rules.is_empty())
     }
 
-    /// The reason why there is no verdict.
+    /// The explanation of an inconclusive verdict.
     fn excuse(&self) -> Option<String> {
         match self.breach() {
             Some(Breach::NOT_DECIDED | Breach::NOT_REACHED) => {
@@ -164,7 +164,7 @@ impl Report<'_> {
     /// Adds the rules to look at, and a hint for the likeliest one.
     fn with_advice(&self, failure: lab_record::Failure) -> lab_record::Failure {
         let Diagnosis { proven, guesses, suspects, hint, .. } = &self.diagnosis;
-        // A reader compares these with the facts, so the IDs alone would not help.
+        // Include the text of each rule, because a reader compares it with the facts.
         let hint_for = |id: RuleId, reason: Option<String>| {
             let id = id.as_str();
             Some(RuleText { id: id.to_owned(), text: rule(id)?.text.to_owned(), reason })
@@ -278,14 +278,15 @@ fn frame(line: &str) -> Fact {
     Fact { function, ..cited(FactKind::Frame, line) }
 }
 
-/// A fact that cites the line in its words, if that is one of the submission.
+/// A fact with this `text`. It keeps the source line that the text cites only if that line is in
+/// the submission.
 fn cited(kind: FactKind, text: &str) -> Fact {
     let mut fact = Fact::citing(kind, text);
     fact.source.take_if(|source| !is_of_submission(source));
     fact
 }
 
-/// The last actions of each server when the run failed.
+/// One line for each server, with its state when the run failed.
 fn servers(notes: &Notes) -> Vec<String> {
     let tells_applied = notes.servers.iter().any(|status| status.applied.is_some());
     let mut lines = Vec::new();

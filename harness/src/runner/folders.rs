@@ -1,4 +1,5 @@
-//! The folders of the project whose tests run. Cargo knows them; their layout is its own business.
+//! Locates the workspace and the build folder. It asks cargo where possible, instead of assuming a
+//! layout.
 
 use std::env;
 use std::path::{Path, PathBuf};
@@ -7,9 +8,9 @@ use std::process::Command;
 use serde::Deserialize;
 
 pub(super) struct Folders {
-    /// The paths of sources in messages are relative to it.
+    /// The workspace root. Source paths in messages are relative to it.
     pub(super) workspace: PathBuf,
-    /// It has one page for each test: its last failure.
+    /// The folder with one HTML page per test, which shows the test's last failure.
     pub(super) pictures: PathBuf,
 }
 
@@ -29,8 +30,8 @@ impl Folders {
     }
 }
 
-/// The lab in which cargo has started this process, or else the one that the harness was built in.
-/// The two differ after a move or a copy of the folder, because cargo builds nothing again.
+/// The root of the lab in which cargo started this process, or else of the lab that the harness was
+/// built in. The two differ after the folder is moved or copied, because cargo does not rebuild.
 pub fn own_workspace() -> PathBuf {
     let started_in = env::var_os("CARGO_MANIFEST_DIR").map(|it| Path::new(&it).join(".."));
     let built_in = |up| Path::new(env!("CARGO_MANIFEST_DIR")).join(up);
@@ -39,7 +40,7 @@ pub fn own_workspace() -> PathBuf {
     roots.find(|root| root.join("tests/grading.toml").is_file()).unwrap_or_else(|| built_in(".."))
 }
 
-/// `None` unless `cargo test` has started this process.
+/// Runs `cargo metadata`. Returns `None` unless `cargo test` started this process.
 fn ask_cargo() -> Option<Metadata> {
     let mut cargo = Command::new(env::var_os("CARGO")?);
     cargo.current_dir(env::var_os("CARGO_MANIFEST_DIR")?);
@@ -55,7 +56,7 @@ fn cache_around_binary() -> PathBuf {
     cache.or(binary.parent()).map(Path::to_owned).unwrap_or_default()
 }
 
-/// A file of the workspace, by its path from the root.
+/// Reads a source file, given its path from the workspace root.
 pub(super) fn read_source(file: &str) -> Option<String> {
     // An adapter's workspace is not the lab's, and cargo starts its tests in the package's folder.
     let package = env::var_os("CARGO_MANIFEST_DIR").map(PathBuf::from).unwrap_or_default();

@@ -1,4 +1,5 @@
-//! Keeps the minor failures of a run while its trials go on to look for harm.
+//! Handles minor failures: those without harm, whose penalty is capped. A run keeps them while its
+//! trials continue to look for harm.
 
 use lab_record::{MinorKind, Note};
 use lab_rules::Violation;
@@ -16,7 +17,8 @@ impl TestRun {
 }
 
 impl Runner<'_> {
-    /// The runtime cannot go on after a wait under a lock. So such a trial runs again without that check.
+    /// Checks whether a wait under a lock has masked harm. The runtime ends a trial at such a wait,
+    /// so the trial runs again without that check.
     pub(super) fn with_harm_behind_locks(&self, run: TestRun) -> TestRun {
         if !run.has_waited_under_lock || !run.is_minor() {
             return run;
@@ -25,7 +27,8 @@ impl Runner<'_> {
         if again.shows_harm() { TestRun { has_deferred: true, ..again } } else { run }
     }
 
-    /// A follower that only lags until the next command misses a limit of this lab, and does no harm.
+    /// Makes a failure minor if a follower only lags until the next command. Such a follower misses
+    /// a limit of this lab, but does no harm.
     pub(super) fn with_lag_as_limit(&self, mut run: TestRun) -> TestRun {
         if !run.may_be_lag || !self.test.has_minor_failures() || self.config.clock != Clock::Virtual
         {
@@ -50,7 +53,8 @@ impl Runner<'_> {
         let warnings: Vec<Note> = others.map(|it| notes::of_warning(it, self.battery)).collect();
         let mut run = self.with_evidence(self.shrink(self.stopped_at_violation(first)));
         warnings.into_iter().for_each(|warning| run.add_new_note(warning));
-        // The seed of the trial would lead to other trials after it, and these might show harm.
+        // Replay with the run's seed. The trial's seed would lead to different later trials, which
+        // might show harm.
         if let Some(failure) = &mut run.failure
             && self.config.clock == Clock::Virtual
         {
@@ -61,6 +65,7 @@ impl Runner<'_> {
         run
     }
 
+    /// Repeats a trial that continued after a minor violation, and stops it at that violation.
     fn stopped_at_violation(&self, run: TestRun) -> TestRun {
         if !run.has_deferred || run.is_scripted_failure() || self.config.clock != Clock::Virtual {
             return run;

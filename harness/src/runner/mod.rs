@@ -1,7 +1,8 @@
 //! Runs tests: one in this process, or each in its own process.
 //!
-//! `command` is the main function. `series` turns a seed into trials, `trial` runs one, `replay`
-//! and `failure` explain it, and `shrink` and `picture` make it readable.
+//! A *run* is one test with one seed and clock, and a *trial* is one execution of its scenario.
+//! `command` has the main function. `series` turns a seed into trials, `trial` runs one, `replay`
+//! and `failure` explain a failure, and `shrink` and `picture` make it readable.
 
 mod args;
 mod closing_line;

@@ -6,7 +6,8 @@ use labrt_host::{Finding, FindingKind};
 
 use crate::test::Battery;
 
-/// The note about a warning. It is the same in every run, so that a report can show it once.
+/// Turns a warning into a note. The note is the same in every run, so that a report can show it
+/// once.
 pub(super) fn of_warning(warning: &Violation, battery: Battery<'_>) -> Note {
     Note::Warning {
         violation: Some(warning.breach.name().to_owned()),

@@ -1,4 +1,5 @@
-//! Runs tests for a grader. Orders come on stdin, and the records return through a private pipe.
+//! Runs tests for the grader. An *order* names a test, a clock and a seed. It arrives on stdin, and
+//! the run's record returns through a private pipe.
 
 use std::process::ExitCode;
 
@@ -11,7 +12,7 @@ use super::series::run_test;
 use super::trial::{Runner, config};
 use crate::test::{Battery, Test};
 
-/// If there is an order for this process, runs its test, and returns the record.
+/// If this process has an order, runs its test, sends the record, and returns the exit code.
 pub(super) fn answer(battery: Battery<'_>, submission: Submission) -> Option<ExitCode> {
     let answered = match lab_record::accept() {
         Ok(None) => return None,

@@ -1,9 +1,9 @@
-//! Tells a panic of the battery itself from one of a submission, by its place in the sources.
+//! Distinguishes a panic of the battery from a panic of the submission, by its source location.
 
 use lab_record::places::is_of_battery;
 use labrt_host::{Failure, FailureKind};
 
-/// The place of a panic, as `file:line:column`. `None` for another failure.
+/// The location of a panic, as `file:line:column`. `None` for any other failure.
 pub(super) fn place_of_panic(failure: &Failure) -> Option<String> {
     // The runtime adds the last line, so a submission's text cannot forge it.
     let place = failure.message.lines().last()?.strip_prefix("at ")?;
@@ -14,9 +14,11 @@ pub(super) fn place_of_panic(failure: &Failure) -> Option<String> {
 /// may fail a submission with an assertion.
 pub(super) fn is_own_panic(failure: &Failure) -> bool {
     let Some(place) = place_of_panic(failure) else { return false };
-    // A `make` with `#[track_caller]` would put its own panics there.
+    // A submission's `make` with `#[track_caller]` would report its panics at the call in this
+    // file.
     let calls_submission = place.contains("/submission.rs");
-    // No thread without a machine runs code of the submission.
+    // A thread without a machine never runs the submission's code, so its panic in std is the
+    // battery's.
     let is_in_std = place.contains("library/") && failure.machine.is_none();
     is_of_battery(&place) && !calls_submission || is_in_std
 }

@@ -1,4 +1,5 @@
-//! The picture of a failure. The battery repeats the test with a recorder.
+//! Makes the *picture* of a failure, an interactive timeline, by repeating the test with a
+//! recorder.
 
 use std::fs;
 use std::time::Duration;
@@ -55,7 +56,8 @@ pub(super) fn write(runner: &Runner<'_>, failed: &TestRun) -> String {
     }
 }
 
-/// Runs `test` like [`run_test`](crate::run_test). Also returns the picture of the trial that decided.
+/// Runs `test` like [`run_test`](crate::run_test). Also returns the picture of the trial that
+/// decided the verdict.
 pub fn run_with_picture(
     battery: Battery<'_>,
     test: &Test,
@@ -64,7 +66,7 @@ pub fn run_with_picture(
 ) -> (TestRun, Picture) {
     let runner = Runner { battery, test, submission, config };
     if !test.is_random() && config.clock == Clock::Real {
-        // Real time does not repeat, so the first trial must be recorded.
+        // A run under the real clock cannot be repeated, so the first trial must be recorded.
         let recorder = Recorder::new(Purpose::Picture);
         let (run, drawn) = runner.record_trial(Trial::of(config.seed), recorder);
         if run.breach() != Some(Breach::NOT_REACHED) {
@@ -72,7 +74,8 @@ pub fn run_with_picture(
             return (run, picture);
         }
     } else if !test.is_random() {
-        // Nearly always, the first trial decides. One replay then gives both its trail and its picture.
+        // The first trial nearly always decides the verdict. One replay then gives both its trail
+        // and its picture.
         let run = runner.run_extra_trial(Trial::of(config.seed));
         if run.breach() != Some(Breach::NOT_REACHED) && !run.is_minor() && !run.may_be_lag {
             let (again, picture) = record_again(&runner, &run);
@@ -100,8 +103,8 @@ fn record_again(runner: &Runner<'_>, run: &TestRun) -> (TestRun, Picture) {
 const CPU_MAX: Duration = Duration::from_millis(250);
 const SEEDS_MAX: u64 = 40;
 
-/// Looks for the shortest run of the next seeds that fails like `failed`, in less than half as many
-/// steps.
+/// Tries the next few seeds, and returns the shortest run that fails like `failed` in less than
+/// half as many steps.
 fn find_shorter(runner: &Runner<'_>, failed: &TestRun) -> Option<TestRun> {
     let spent = |since: Duration| cpu_time().saturating_sub(since);
     let began = cpu_time();
@@ -148,8 +151,8 @@ fn of_recorded(drawn: Picture, run: &TestRun) -> Picture {
     picture
 }
 
-/// The checker judges the history after the test. The picture ends where the operation that fits
-/// nowhere returned, because later events do not matter.
+/// Ends the picture at the return of the operation that cannot be linearized. The checker runs only
+/// after the test, and the later events do not matter.
 fn end_with_the_operation(picture: &mut Picture, history: &History) {
     let Some(wrong) = history.operations.iter().find(|it| it.fits == Fit::Nowhere) else { return };
     let Some(returned_at) = wrong.to else { return };

@@ -25,7 +25,7 @@ const RESULT_MARK: &str = "\u{1e}result ";
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
 pub(super) struct TestResult {
     pub(super) finding: Finding,
-    /// The last line of a test that passed, with its figures.
+    /// The last line of a test that passed, with its statistics.
     pub(super) closing_line: String,
     /// The output of the process. It ends with the text of the failure, if there is one.
     #[serde(skip)]
@@ -37,11 +37,11 @@ pub(super) const PASSED: u8 = 0;
 /// The exit code if a test did not pass and the process has reported it.
 pub(super) const NOT_PASSED: u8 = 101;
 
-// The grader cannot see the runtime's constant.
+// `lab_record` has a copy of this exit code, because the grader cannot see the runtime's constant.
 const _: () = assert!(STUCK_IN_DEBUG == labrt_host::watch::STUCK_IN_DEBUG);
 
-/// A process is ended after this time. All runs have shorter limits of their own, so this is only
-/// for a process that cannot check its clock any more.
+/// A child process is killed after this time. All runs have shorter limits of their own, so this
+/// catches only a process that can no longer check its clock.
 const PROCESS_LIMIT: Duration = Duration::from_secs(660);
 
 /// Prints the result of a run for the process that started this one.
@@ -110,14 +110,14 @@ pub(super) fn run_in_child(test: &Test, replay: Replay, is_shown: bool) -> TestR
     }
 }
 
-/// The result of a process that has sent none.
+/// The result of a child process that reported no result of its own.
 fn without_result(printed: &str, failure: Failure) -> TestResult {
     let printed = format!("{printed}{failure}");
     TestResult { finding: Finding::not_passed(failure), closing_line: String::new(), printed }
 }
 
-/// Whether the process touched memory that it does not have. Without the safety net, that is the only
-/// sign of a stack overflow.
+/// Whether the process died of an invalid memory access. Without the runtime's safety net, that is
+/// the only sign of a stack overflow.
 fn is_memory_fault(status: ExitStatus) -> bool {
     #[cfg(unix)]
     {
@@ -135,13 +135,13 @@ fn is_memory_fault(status: ExitStatus) -> bool {
 
 /// Starts the process, with one pipe for both of its streams.
 fn spawn(test: &Test, replay: Replay) -> io::Result<(Child, PipeReader)> {
-    // macOS makes a pipe private in a second step. A child that another thread starts in between would
-    // keep it open, and this test would seem to last as long as that one.
+    // macOS sets close-on-exec on a pipe in a second step. A child that another thread spawns in
+    // between would keep the pipe open, and this test would seem to last as long as that child.
     static SPAWNING: Mutex<()> = Mutex::new(());
     let _spawning = SPAWNING.lock();
     let (reader, writer) = io::pipe()?;
-    // The command has the pipe's writing ends. It is dropped here, so the reader sees the end of the
-    // pipe when the child ends.
+    // The `Command` owns the pipe's write ends. It is dropped after this statement, so the reader
+    // sees the end of the pipe when the child exits.
     let child = Command::new(std::env::current_exe()?)
         .args(["--in-process", "--as-child", "--exact", test.name, "--clock", replay.clock.name()])
         .args(["--seed", &replay.seed.to_string()])
@@ -154,8 +154,8 @@ fn spawn(test: &Test, replay: Replay) -> io::Result<(Child, PipeReader)> {
     Ok((child, reader))
 }
 
-/// Returns the output of both streams, and the status. There is none if the process had to be
-/// stopped.
+/// Runs the child, and returns the output of both streams and the exit status. The status is `None`
+/// if the child was killed at the time limit.
 fn run(test: &Test, replay: Replay, is_shown: bool) -> io::Result<(Output, Option<ExitStatus>)> {
     let (mut child, reader) = spawn(test, replay)?;
     let waiting = thread::current();
@@ -171,7 +171,7 @@ fn run(test: &Test, replay: Replay, is_shown: bool) -> io::Result<(Output, Optio
             child.wait()?;
             return Err(refusal);
         }
-        // A process ends right after its output.
+        // The end of the output shows that the child is exiting.
         while printed.get().is_none() && began.elapsed() < PROCESS_LIMIT {
             thread::park_timeout(PROCESS_LIMIT.saturating_sub(began.elapsed()));
         }
@@ -207,7 +207,7 @@ fn read(reader: PipeReader, test: &str, is_shown: bool) -> Output {
         } else if !has_warned
             && let Some(notice) = busy_loop_notice(&String::from_utf8_lossy(&line))
         {
-            // The test may take minutes, so this cannot wait for its end.
+            // The test may take minutes, so print the warning now instead of at its end.
             let _ = writeln!(io::stderr(), "warning: {test} is slow: {notice}");
             has_warned = true;
         }

@@ -1,4 +1,5 @@
-//! Repeats a trial with a recorder, for its trail and its picture. No verdict depends on that.
+//! Repeats a trial with a recorder, for its trail (the events that led to the failure) and its
+//! picture. No verdict depends on a replay.
 
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::Arc;
@@ -9,12 +10,14 @@ use labrt_host::Clock;
 
 use super::trial::{Runner, TestRun, Trial};
 
-/// A longer run could reach the limit of its process if it took three times as long.
+/// A longer run gets no trail: the replays could triple its time, and exceed the limit of its
+/// process.
 const STEPS_MAX: u64 = 10_000_000;
-/// A longer run could have so many critical sections that even their list needs 100 MB.
+/// A longer run is replayed without the servers' state: even the list of its critical sections
+/// could need 100 MB.
 const STEPS_WITH_STATE_MAX: u64 = 3_000_000;
 
-/// Even after a panic, a recorder must give the output of this process back.
+/// Ends a recorder even after a panic, so that it stops capturing the output of this process.
 struct EndOnDrop<'a>(&'a Recorder);
 
 impl Drop for EndOnDrop<'_> {
@@ -30,7 +33,8 @@ impl Runner<'_> {
         if !failed.verdict.is_failure() || !is_repeatable || self.test.is_control {
             return failed;
         }
-        // The search reads whatever a submission has sent. A bug in it must not cost the verdict.
+        // The diagnosis reads whatever a submission has sent. If a bug makes it panic, keep the
+        // verdict.
         let again = catch_unwind(AssertUnwindSafe(|| self.replay(&failed, Purpose::Trail)));
         match again {
             Ok((again, _)) if again.repeats(&failed) => failed.explained_by(again),
@@ -38,7 +42,8 @@ impl Runner<'_> {
         }
     }
 
-    /// Repeats the trial that has decided `run`. If that has failed, the servers' state is recorded too.
+    /// Repeats the trial that decided the verdict of `run`. For a failure, it also records the
+    /// servers' state.
     pub(super) fn replay(&self, run: &TestRun, purpose: Purpose) -> (TestRun, Picture) {
         let without_state = |gap: Option<&str>| {
             let (mut again, picture) = self.record_trial(run.trial.clone(), Recorder::new(purpose));
@@ -64,7 +69,8 @@ impl Runner<'_> {
         })
     }
 
-    /// `None` if the trial takes other steps then.
+    /// Repeats the trial, and records the servers' state. Returns `None` if that changes the
+    /// trial's steps.
     fn replay_with_state(&self, run: &TestRun, purpose: Purpose) -> Option<(TestRun, Picture)> {
         let record = |selection| {
             let recorder = Recorder::new(purpose).with_state(selection);
@@ -75,7 +81,7 @@ impl Runner<'_> {
             let (again, picture) = record(plan.clone()?)?;
             Some((TestRun { state_to_record: plan.clone(), ..again }, picture))
         };
-        // The replay for a trail has already made the plan for its picture.
+        // An earlier replay for the trail may already have selected the state to record.
         record_planned(&run.state_to_record).or_else(|| {
             let first = record(Selection::Beginning)?;
             record_planned(&first.0.state_to_record).or(Some(first))
@@ -104,8 +110,8 @@ impl Runner<'_> {
 }
 
 impl TestRun {
-    /// Whether it is the same run as `first`. A recorder needs memory, so it could change the bytes that
-    /// a test has measured.
+    /// Whether this is the same run as `first`. It also compares the violations, because a recorder
+    /// allocates memory, which could change a size that the test measures.
     pub(super) fn repeats(&self, first: &Self) -> bool {
         self.event_hash == first.event_hash
             && self.fails_like(first)

@@ -1,8 +1,8 @@
-//! One run of a test: the trials that its seed stands for.
+//! One run of a test: the series of trials that its seed determines.
 //!
-//! Most runs are one trial. A trial that misses its precondition is replaced by one with another seed,
-//! and a run of a randomized test is many short trials. The first trial has the seed of the run, so the
-//! seed of a failed trial repeats it at once. A minor failure does not end the run.
+//! Most runs are one trial. A trial that misses its precondition is replaced by one with another
+//! seed, and a run of a randomized test is many short trials. The first trial uses the run's seed,
+//! so a run with the seed of a failed trial fails at once. A minor failure does not end the run.
 
 use lab_cluster::Submission;
 use lab_record::Note;
@@ -19,7 +19,7 @@ use crate::test::{Battery, Test};
 /// Drawn seeds are small, because people copy them.
 pub(super) const SEED_LIMIT: u64 = 1_000_000_000;
 
-/// Runs `test` of `battery` against `submission`, as `config` says.
+/// Runs `test` of `battery` against `submission`, with the clock and seed of `config`.
 pub fn run_test(
     battery: Battery<'_>,
     test: &Test,
@@ -58,7 +58,8 @@ impl Runner<'_> {
                 others.push(run);
             }
         }
-        // Otherwise behaviour that shows before the script begins would hide what the script finds.
+        // Report failures against scripted peers first. Otherwise a violation from before the
+        // script begins would hide what the script finds.
         minor.sort_by_key(|run| !run.is_scripted_failure());
         if let Some((first, later)) = minor.split_first() {
             return TestRun { coverage, ..self.of_minor_failures(first.clone(), later) };
@@ -71,8 +72,9 @@ impl Runner<'_> {
         TestRun { coverage, ..all }
     }
 
-    /// The first trial that reaches its test's precondition. If none does, the first of all. A minor
-    /// violation in another trial still counts, unless this one fails too.
+    /// Tries seeds until a trial reaches the test's precondition, and returns that trial, or the
+    /// first trial if none does. A minor violation in a skipped trial still counts, unless the
+    /// returned trial fails too.
     fn run_until_reached(
         &self,
         seeds: &mut impl Iterator<Item = u64>,
@@ -104,7 +106,8 @@ fn is_final(run: &TestRun) -> bool {
     run.verdict.is_failure() || run.verdict == Verdict::FrameworkError
 }
 
-/// The result of two trials. One whose history was too hard to check gives way to the other.
+/// Merges the results of two trials. An inconclusive trial, whose history was too hard to check,
+/// does not decide the verdict.
 fn join(earlier: TestRun, later: TestRun) -> TestRun {
     if earlier.verdict != Verdict::Pass {
         return later;

@@ -1,6 +1,7 @@
-//! Shrinks the failure of a randomized test: leaves out steps as long as it still fails in the same
-//! way. This is delta debugging (Zeller and Hildebrandt, 2002), without its step to subsets. The
-//! parameters move back towards their ordinary values too.
+//! Shrinks the failure of a randomized test: removes steps as long as the trial still fails in the
+//! same way. This is delta debugging (Zeller and Hildebrandt, 2002), without its reduction to
+//! subsets. Shrinking also lowers each parameter's *level*: the position of its value in its list,
+//! where 0 is ordinary.
 
 use lab_cluster::{Choice, Omission};
 use labrt_host::Clock;
@@ -8,8 +9,8 @@ use labrt_host::Clock;
 use super::trial::{Runner, TestRun, Trial};
 use crate::Verdict;
 
-/// The limits of the search. They count trials and steps of threads, not seconds, so that a seed
-/// always leads to the same result. The reference takes several million steps in a second.
+/// The limits of the search. They count trials and scheduler steps, not seconds, so that a seed
+/// always leads to the same result. The reference solution takes several million steps per second.
 const TRIALS_MAX: u32 = 200;
 const STEPS_MAX: u64 = 4_000_000;
 
@@ -22,10 +23,10 @@ impl Runner<'_> {
             return failed;
         }
         let mut search = Search { runner: self, best: failed, trial_count: 0, step_count: 0 };
-        // Ordinary values make all later trials cheaper.
+        // Lower the parameters first, because ordinary values make all later trials cheaper.
         search.lower_dimensions();
-        // A step without its wait shifts all later ones in time. If that hides the failure, the wait
-        // can stay.
+        // Removing a whole step shifts all later steps in time, which can hide the failure. So a
+        // second pass removes only the fault, and keeps the wait.
         for omission in [Omission::Whole, Omission::Fault] {
             let mut chunk = search.best.taken.len().div_ceil(2);
             while 0 < chunk {
@@ -83,15 +84,16 @@ impl Search<'_> {
         }
     }
 
-    /// Ends the search. Its failure names each parameter with whose ordinary value the trial passes.
-    /// This is the most useful part of the search, so it runs even beyond the limits.
+    /// Ends the search, and marks each parameter that the failure needs: the trial passes with its
+    /// ordinary value. This is the most useful part of the search, so it runs even beyond the
+    /// limits.
     fn name_needed_dimensions(mut self) -> TestRun {
         let mut needed = Vec::new();
         let mut untried = self.unusual();
         while let Some((name, level)) = untried.pop() {
             let run = self.run_with_level(name, 0);
             if run.fails_like(&self.best) {
-                // The earlier answers were about another trial.
+                // The earlier results were for a different trial, so start again.
                 self.best = run;
                 needed = Vec::new();
                 untried = self.unusual();
@@ -113,8 +115,8 @@ impl Search<'_> {
         if named.fails_like(&self.best) { named } else { self.best }
     }
 
-    /// Tries to do without each `chunk` of steps. The last ones come first, because all steps before
-    /// them then happen exactly as they did.
+    /// Tries to remove each `chunk` of steps. It starts with the last chunk, because all earlier
+    /// steps then happen exactly as before.
     fn omit_chunks(&mut self, chunk: usize, omission: Omission) {
         for numbers in self.best.taken.clone().rchunks(chunk) {
             if self.is_over() {

@@ -29,7 +29,7 @@ pub(super) fn run_all(
     let skip = others.iter().map(|test| test.name.to_owned()).collect();
     let libtest = Arguments { filter: None, exact: true, skip, ..args.libtest.clone() };
 
-    // One bug often fails many tests. Then people get its whole text only once, at the end.
+    // One bug often fails many tests. The summary then prints its whole text only once, at the end.
     let has_summary = args.is_pretty() && 1 < selected.len();
     let results: Arc<Mutex<BTreeMap<&str, TestResult>>> = Arc::default();
     let trial = |&test: &Test| {
@@ -69,7 +69,7 @@ pub(super) fn run_all(
     !conclusion.has_failed()
 }
 
-/// Prints the figures of each test that passed, and then each of their warnings once.
+/// Prints the statistics of each test that passed, and then each distinct warning once.
 fn print_passes(results: &[(&Test, &TestResult)], libtest: &Arguments) {
     let width = results.iter().map(|(test, _)| test.name.len()).max().unwrap_or_default();
     let mut warned: Vec<&Note> = Vec::new();

@@ -6,7 +6,8 @@ use lab_record::{Cause, Consequence, DEFAULT_MINOR_CAP, Failure, causes, counted
 use super::process::TestResult;
 use crate::test::{Battery, Test};
 
-/// For each cause but missing code: the tests and points that it costs, and the output of its example.
+/// Formats each cause except missing code: the tests and points that it costs, and the output of
+/// one example.
 pub(super) fn summary(results: &[(&Test, &TestResult)], battery: Battery<'_>) -> String {
     let (failures, printed): (Vec<&Failure>, Vec<&str>) = results
         .iter()
@@ -32,12 +33,13 @@ pub(super) fn summary(results: &[(&Test, &TestResult)], battery: Battery<'_>) ->
     text
 }
 
-/// The last lines, if tests have reached code that is not written: they name the first such place.
+/// Formats the last lines if tests have reached code that is not written yet. They name the first
+/// such place.
 pub(super) fn missing_code(results: &[(&Test, &TestResult)]) -> String {
     let failures = results.iter().filter_map(|(_, it)| it.finding.failure.as_ref());
     let unwritten = Vec::from_iter(failures.filter(|it| it.is_unwritten()));
     let mut text = String::new();
-    // A single test has printed its whole failure.
+    // A single test has already printed its whole failure, so it needs no count.
     if !unwritten.is_empty() && 1 < results.len() {
         let count = counted(unwritten.len(), "test reaches", "tests reach");
         text += &format!("missing {count} code that is not written yet\n");

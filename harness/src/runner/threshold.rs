@@ -1,5 +1,6 @@
-//! Finds, by bisection, the value of a parameter at which a trial begins to fail. The battery cannot
-//! see a limit on a count or a size in the submission, but that value shows it.
+//! Finds, by bisection, the value of a parameter at which a trial begins to fail. That value
+//! reveals a hard-coded limit on a count or a size in the submission, which the battery cannot see
+//! directly.
 
 use lab_cluster::{Choice, Dimension, Threshold};
 
@@ -10,7 +11,8 @@ use crate::Verdict;
 const PRECISION: u64 = 64;
 
 impl Runner<'_> {
-    /// The trial that has `failed` at this `level` of the parameter passes with the ordinary value.
+    /// Finds the threshold of the parameter `name`, within `steps_left` scheduler steps. The trial
+    /// `failed` at this `level`, and passes with the ordinary value.
     pub(super) fn threshold(
         &self,
         failed: &TestRun,
@@ -34,7 +36,8 @@ impl Runner<'_> {
     }
 }
 
-/// `passes` tries a value. The search ends when it has no answer.
+/// Bisects between the ordinary and the drawn value. `passes` tries a value, and ends the search by
+/// returning `None`.
 fn bisect(
     dimension: &Dimension,
     level: usize,
@@ -43,7 +46,8 @@ fn bisect(
     let ordinary = dimension.values[0].0;
     let drawn = dimension.values[level].0;
     let near = drawn - drawn.div_ceil(PRECISION);
-    // An ordinary value of 0 means "none". A failure that a slight change hides is a matter of chance.
+    // An ordinary value of 0 turns the feature off. If a slightly lower value already passes, the
+    // failure is due to chance, not to a threshold.
     if ordinary == 0 || near <= ordinary || passes(near)? {
         return None;
     }
@@ -58,7 +62,8 @@ fn bisect(
     (ordinary < found.passes).then_some(found)
 }
 
-/// The geometric mean, because small values cost less. `None` if a reader would learn nothing from it.
+/// The next value to try: the geometric mean, because small values are cheaper. `None` if the
+/// bounds are close enough, or if the value would be described like one of them.
 fn middle(dimension: &Dimension, Threshold { passes, fails }: Threshold) -> Option<u64> {
     let mean = (u128::from(passes) * u128::from(fails)).isqrt() as u64;
     let value = mean.max(passes + 1);

@@ -27,7 +27,7 @@ use crate::test::{Battery, Test};
 pub struct TestRun {
     /// The verdict.
     pub verdict: Verdict,
-    /// The cost, if the test passed.
+    /// The time, RPCs and other statistics of the run, if the test passed.
     pub figures: Figures,
     /// The rule that the run proves to be broken, if there is one.
     pub rule: Option<&'static str>,
@@ -35,7 +35,8 @@ pub struct TestRun {
     pub guesses: Vec<&'static str>,
     /// The violations that did not fail this test.
     pub warnings: Vec<Violation>,
-    /// The rare coverage points that the run has reached, each with the number of its trials that did.
+    /// The rare coverage points that the run reached, each with the number of trials that reached
+    /// it.
     pub situations: BTreeMap<Situation, u32>,
     /// The combinatorial coverage points that its trials have reached, if its test measures them.
     pub coverage: Option<Coverage>,
@@ -61,17 +62,18 @@ pub struct TestRun {
     pub typed_notes: Vec<Note>,
     /// Why the test did not pass.
     pub failure: Option<lab_record::Failure>,
-    /// How late the machine was; only under the real clock.
+    /// How overloaded the machine was; only under the real clock.
     pub lateness: Option<Overload>,
     /// The last line of a passed test, or the whole text of the failure.
     pub text: String,
     /// Whether the run went on after a minor violation.
     pub(super) has_deferred: bool,
-    /// Whether it has missed the precondition of its test, perhaps after a minor violation.
+    /// Whether the run missed the precondition of its test, perhaps after a minor violation.
     pub(super) has_missed: bool,
-    /// Whether a wait under a lock ended it.
+    /// Whether a wait under a lock ended the run.
     pub(super) has_waited_under_lock: bool,
-    /// Whether it has failed for a follower that may only lag until the next command.
+    /// Whether the run failed because of a follower that may only be lagging until the next
+    /// command.
     pub(super) may_be_lag: bool,
     /// The trial that decided the verdict.
     pub(super) trial: Trial,
@@ -79,7 +81,8 @@ pub struct TestRun {
     pub(super) taken: Vec<usize>,
     /// The parameters that this trial has used.
     pub(super) dimensions: Vec<&'static Dimension>,
-    /// The critical sections that matter, if the budget for the state was too small for all.
+    /// The critical sections whose state a replay should record, if the budget was too small for
+    /// all of them.
     pub(super) state_to_record: Option<Selection>,
 }
 
@@ -95,7 +98,7 @@ impl TestRun {
         }
     }
 
-    /// The run as it leaves its process.
+    /// The result in the form that is sent to the grader or the parent process.
     pub(super) fn finding(&self, clock: Clock) -> lab_record::Finding {
         lab_record::Finding {
             outcome: self.verdict,
@@ -115,12 +118,12 @@ impl TestRun {
         Some(self.violation.as_ref()?.breach)
     }
 
-    /// Whether it has failed without harm, so that its points are capped.
+    /// Whether the run failed without harm, so that its penalty is capped.
     pub fn is_minor(&self) -> bool {
         self.failure.as_ref().is_some_and(|failure| failure.minor.is_some())
     }
 
-    /// Whether its own servers have done harm, or have missed a limit of a classic test.
+    /// Whether the submission's servers did harm, or missed a limit of a classic test.
     pub(super) fn shows_harm(&self) -> bool {
         let has_judged = |it: Breach| it != Breach::NOT_REACHED && !it.is_unreadable();
         self.verdict.is_failure() && !self.is_minor() && self.breach().is_none_or(has_judged)
@@ -137,9 +140,9 @@ impl TestRun {
 #[derive(Clone, Debug, Default)]
 pub(super) struct Trial {
     pub(super) seed: u64,
-    /// The drawn steps that it leaves out.
+    /// The steps that shrinking has removed.
     pub(super) omissions: Omissions,
-    /// The parameters that it does not draw.
+    /// The parameters whose values are fixed instead of drawn.
     pub(super) choices: Choices,
     pub(super) on_minor: OnMinor,
 }
@@ -147,14 +150,14 @@ pub(super) struct Trial {
 /// How a trial treats minor violations.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(super) enum OnMinor {
-    /// It goes on, except after a wait under a lock. The runtime ends the trial there.
+    /// The trial continues, except after a wait under a lock, where the runtime ends it.
     #[default]
     Continue,
-    /// It goes on, and does not fail for a wait under a lock.
+    /// The trial continues, and a wait under a lock is only a warning.
     IgnoreLocks,
-    /// It ends at the first one, so that the failure and the picture show that moment.
+    /// The trial ends at the first violation, so that the failure and the picture show that moment.
     Stop,
-    /// It goes on, and gives the next command to a follower that does not apply an entry.
+    /// The trial continues, and submits another command if a follower does not apply an entry.
     TryNextCommand,
 }
 
@@ -182,7 +185,8 @@ pub(super) struct Runner<'a> {
 }
 
 impl Runner<'_> {
-    /// Runs a trial for the search for a better failure. Its prints would only hide the real one.
+    /// Runs an additional trial, for example to shrink a failure. Its output is discarded, because
+    /// it would bury that of the real failure.
     pub(super) fn run_extra_trial(&self, trial: Trial) -> TestRun {
         let _caught = Prints::catch();
         self.run_trial(trial)
@@ -342,8 +346,9 @@ pub(super) fn config(clock: Clock, seed: u64) -> RunConfig {
     }
 }
 
-/// A run is inconclusive if other processes took enough of the missed limit, if a check was not
-/// finished, or if the machine was full. A violation of safety always counts.
+/// The verdict of a failed trial. It is inconclusive if other processes took enough of a missed
+/// time limit, if a check did not finish, or if the machine ran out of threads. A safety violation
+/// always counts.
 fn verdict(failure: &Failure, seen: &Notes, overload: Option<Overload>, threads: u64) -> Verdict {
     if is_own_panic(failure) {
         return Verdict::FrameworkError;
@@ -352,7 +357,8 @@ fn verdict(failure: &Failure, seen: &Notes, overload: Option<Overload>, threads:
     let excused = overload.is_some_and(|overload| overload.excuses());
     match (found.map(|violation| violation.breach), failure.kind) {
         (Some(Breach::NOT_DECIDED), _) | (_, FailureKind::WallLimit) => Verdict::Inconclusive,
-        // Real time does not repeat, so a missed precondition may be mere chance.
+        // A run under the real clock is not reproducible, so it may miss the precondition by
+        // chance.
         (Some(Breach::NOT_REACHED), _) if overload.is_some() => Verdict::Inconclusive,
         (Some(broken), _) if !broken.is_safety() && excused => Verdict::Inconclusive,
         (_, FailureKind::TooManyThreads) if threads < OWN_THREADS_MIN => Verdict::Inconclusive,
