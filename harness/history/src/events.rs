@@ -1,11 +1,11 @@
-//! The calls and returns of one key in order of time. They are in two lists, and the search removes
-//! and restores entries.
+//! The calls and returns of one key, in order of time. They are kept in two doubly linked lists,
+//! from which the search removes operations, and to which it restores them when it backtracks.
 
 use std::time::Duration;
 
 use crate::history::{Action, Operation};
 
-/// A place in a list.
+/// A node of a list. Nodes are numbered in order of time.
 pub(crate) type Entry = u32;
 
 /// Calls and returns in order of time. One list has the operations that returned. The other has
@@ -15,8 +15,8 @@ pub(crate) type Entry = u32;
 /// restored first.
 #[derive(Debug)]
 pub(crate) struct Events {
-    /// The neighbours of each entry in its list, and then those of the heads of the two lists. Each
-    /// list is a circle. A removed entry still knows its neighbours.
+    /// The links of each entry, followed by those of the two list heads. Each list is circular. A
+    /// removed entry keeps its links, so that it can be restored.
     next: Vec<Entry>,
     previous: Vec<Entry>,
     /// The meaning of each entry: twice the number of the operation, plus one for a return.
@@ -35,8 +35,8 @@ pub(crate) enum Event {
 }
 
 impl Events {
-    /// The events of these operations. At the same moment, calls come before returns, so the
-    /// operations count as concurrent.
+    /// Builds the lists for these operations. At the same instant, calls come before returns, so
+    /// the operations count as concurrent.
     ///
     /// A get that never returned does not matter, and is in no list.
     pub(crate) fn new(operations: &[&Operation]) -> Self {
@@ -106,7 +106,8 @@ impl Events {
         self.of_operation[number].0
     }
 
-    /// Removes the entries of an operation. It does no harm to remove the same entry twice.
+    /// Removes the entries of an operation. A pending operation has only one entry, and unlinking
+    /// it twice is harmless.
     pub(crate) fn lift(&mut self, number: usize) {
         let (call, returned) = self.of_operation[number];
         for entry in [call, returned] {
@@ -114,7 +115,7 @@ impl Events {
         }
     }
 
-    /// Restores them. The operation must be the last removed one.
+    /// Restores the entries of an operation, which must be the most recently removed one.
     pub(crate) fn unlift(&mut self, number: usize) {
         let (call, returned) = self.of_operation[number];
         for entry in [returned, call] {

@@ -9,13 +9,14 @@ use lab_record::evidence::{self, Fit, micros};
 
 use crate::history::{Action, Operation};
 
-/// Why no order explains the operations of one key.
+/// A counterexample: why the operations of one key cannot be linearized.
 ///
-/// All operations that returned before [`blocked`](Self::blocked) fit into this order. No order has
-/// a place for `blocked`, too. Operations that were called after `blocked` returned do not matter,
-/// and are not here.
+/// All operations that returned before [`blocked`](Self::blocked) can be linearized, as in `order`,
+/// but no order also includes `blocked`. Operations that were called after `blocked` returned do
+/// not matter, and are left out.
 ///
-/// The text has a few lines. The fields have all operations, times and places for the picture.
+/// `Display` prints a summary of a few lines. The fields have all operations, with their times and
+/// positions, for the picture.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Evidence {
     /// The key.
@@ -26,18 +27,19 @@ pub struct Evidence {
     /// The search prefers the order whose value comes closest to the answer of `blocked`, and then
     /// the shortest.
     pub order: Vec<usize>,
-    /// The operation that no order has a place for, as an index into `operations`.
+    /// The operation that cannot be linearized, as an index into `operations`.
     pub blocked: usize,
     /// Values that were possible when `blocked` returned, at most four, the closest to the answer
     /// first. The first is the value after `order`.
     pub values: Vec<String>,
-    /// The value that `blocked` has read. Without versions it is always a get, because the other
-    /// operations are possible at any time. With versions, this and `values` are in words.
+    /// The value that `blocked` read. Without versions, `blocked` is always a get, because writes
+    /// are legal at any time. With versions, this and `values` are descriptions, not raw values.
     pub answer: String,
 }
 
 impl Evidence {
-    /// `blocked` and each of `orders` are indices into `operations`.
+    /// Builds the evidence from the search's dead ends. `blocked` and the elements of `orders` are
+    /// indices into `operations`.
     pub(crate) fn new(
         key: &str,
         operations: &[&Operation],
@@ -96,14 +98,14 @@ impl Evidence {
         }
     }
 
-    /// The operations without a place in the order. They may take effect before or after `blocked`,
-    /// and neither explains its answer.
+    /// The operations that are not in `order`. They may take effect before or after `blocked`, and
+    /// neither choice explains its answer.
     pub fn open(&self) -> impl Iterator<Item = &evidence::Operation> {
         self.operations.iter().filter(|operation| operation.fits == Fit::Open)
     }
 }
 
-/// The operation in a few words, with the value that it read: `get -> "a"`.
+/// A short description of the operation, with the value that it read: `get -> "a"`.
 fn describe(operation: &Operation) -> String {
     // Values grow at their end, so the end is shown.
     let shown = |value: &str| quoted(value, value.len());
@@ -134,7 +136,8 @@ impl fmt::Display for Evidence {
 }
 
 impl Evidence {
-    /// Writes `this`, the operation that fits nowhere, with the reason and the operations around it.
+    /// Writes the report: the blocked operation, described by `this`, the reason, and the
+    /// operations around it.
     pub(crate) fn explain(
         &self,
         f: &mut fmt::Formatter<'_>,
@@ -192,7 +195,7 @@ fn seconds(micros: u64) -> String {
     format!("{:.6} s", micros as f64 / 1e6)
 }
 
-/// The length of the common beginning of two strings, in bytes. It ends after a whole character.
+/// The length of the common prefix of two strings, in bytes. It ends at a character boundary.
 fn common_prefix(left: &str, right: &str) -> usize {
     let same = left.chars().zip(right.chars()).take_while(|(left, right)| left == right);
     same.map(|(char, _)| char.len_utf8()).sum()

@@ -43,7 +43,8 @@ impl KvInput {
 /// One operation of one client, as the client saw it.
 #[derive(Clone, Debug)]
 pub struct Operation {
-    /// The client, for messages only. A client may have several operations at the same time.
+    /// The client's number, which only reports use. A client may have several operations at the
+    /// same time.
     pub client: usize,
     /// When it was called.
     pub call: Duration,
@@ -73,21 +74,21 @@ impl Operation {
 #[derive(Clone, Debug, Default)]
 pub struct History {
     operations: Vec<Operation>,
-    /// The last time that was given.
+    /// The last timestamp that was assigned.
     last: Option<Duration>,
 }
 
 impl History {
-    /// Adds an operation of `client`, and returns its number. `now` is the time since some moment,
-    /// which must be the same for all clients. Add the operation before you call it.
+    /// Records the call of an operation by `client`, and returns its number. Call this before the
+    /// operation starts. All clients must measure `now` from the same origin.
     pub fn call(&mut self, client: usize, input: KvInput, now: Duration) -> usize {
         let call = self.next_time(now);
         self.operations.push(Operation { client, call, returned: None, input, output: None });
         self.operations.len() - 1
     }
 
-    /// Operation `number` has returned. A get has read `output`. Call this after the operation has
-    /// returned.
+    /// Records the return of operation `number`, with the `output` of a get. Call this after the
+    /// operation has returned.
     pub fn end(&mut self, number: usize, output: Option<String>, now: Duration) {
         let returned = Some(self.next_time(now));
         let operation = &mut self.operations[number];

@@ -1,4 +1,4 @@
-//! The lab's key/value service, as the search sees it: a single copy that does one operation at a
+//! The sequential model of the key/value service: a single copy that executes one operation at a
 //! time.
 
 use std::collections::HashSet;
@@ -6,9 +6,9 @@ use std::collections::HashSet;
 use crate::history::{Action, KvInput, Operation};
 
 impl KvInput {
-    /// Whether a later get can read `answer` if this operation is done in this state, and no
-    /// operation in between [`starts`](Self::starts) the answer. Appended bytes stay at the same
-    /// place in every later value, until the next put.
+    /// Whether a later get can read `answer` if this operation is applied to `state`, and no put in
+    /// between [`starts`](Self::starts) the answer. Appended bytes stay at the same offset in every
+    /// later value, until the next put.
     pub(crate) fn keeps_to(&self, state: KvState, answer: &str) -> bool {
         match &self.action {
             Action::Append(value) => {
@@ -19,7 +19,8 @@ impl KvInput {
         }
     }
 
-    /// Whether a later get can read `answer` after this operation, whatever the value was before.
+    /// Whether this is a put of a prefix of `answer`. A later get can then read `answer`, whatever
+    /// the value was before.
     pub(crate) fn starts(&self, answer: &str) -> bool {
         matches!(&self.action, Action::Put(value) if answer.starts_with(value.as_str()))
     }
@@ -43,8 +44,8 @@ pub(crate) enum Step {
     Append(String),
 }
 
-/// The steps of all operations of a key, in the order in which they were called. Most values begin
-/// with the previous one, so only the rest is hashed.
+/// Converts the operations of a key into steps, in the same order. Most values that gets read
+/// extend the previous one, so only the new suffix is hashed.
 pub(crate) fn prepare(operations: &[&Operation]) -> Vec<Step> {
     let mut start = "";
     let mut of_start = KvState::default();
@@ -64,8 +65,8 @@ pub(crate) fn prepare(operations: &[&Operation]) -> Vec<Step> {
     steps.collect()
 }
 
-/// The states of all beginnings of the values that gets have read. After any other state, no get
-/// fits until the next put.
+/// The states of all prefixes of the values that gets have read. In any other state, no get is
+/// legal until the next put.
 pub(crate) fn readable_states(operations: &[&Operation]) -> HashSet<KvState> {
     let mut states = HashSet::from([KvState::default()]);
     for value in operations.iter().filter_map(|operation| operation.read()) {
@@ -79,8 +80,8 @@ pub(crate) fn readable_states(operations: &[&Operation]) -> HashSet<KvState> {
 }
 
 impl Step {
-    /// Whether the operation never changes the state. The search does such an operation as soon as
-    /// possible, and never takes it back.
+    /// Whether the operation never changes the state. The search linearizes such an operation as
+    /// early as possible, and never tries it at a later position.
     pub(crate) fn is_read(&self) -> bool {
         matches!(self, Self::Get(_)) || matches!(self, Self::Append(added) if added.is_empty())
     }
@@ -103,8 +104,8 @@ impl KvState {
         Self::default().followed_by(value)
     }
 
-    /// The state of this value with `added` at its end. It does not depend on the pieces in which a
-    /// value was written.
+    /// The state of this value with `added` appended. The result does not depend on how the value
+    /// was split into appends.
     fn followed_by(mut self, added: &str) -> Self {
         for byte in added.bytes() {
             self.hash = [0, 1].map(|half| {

@@ -1,8 +1,8 @@
 //! Checks whether a single copy of the service could have given the answers that the clients got.
 //!
-//! A history is **linearizable** if each operation can get a moment between its call and its
-//! return, so that a single copy of the service gives the same answers if it does the operations in
-//! the order of these moments. An operation that never returned may take effect at any moment after
+//! A history is **linearizable** if each operation can be assigned a moment between its call and
+//! its return, such that a single copy of the service gives the same answers when it executes the
+//! operations in that order. An operation that never returned may take effect at any moment after
 //! its call, or never.
 //!
 //! Start here: a [`History`] records the operations of the clients, and [`check`] judges them.

@@ -1,5 +1,5 @@
-//! A check, with its budget, its conclusion and its cost. It divides the steps of the search among
-//! the keys: a history is linearizable if the operations of each key are.
+//! The entry point of the checker, with its budget and its result. A history is linearizable if
+//! each key's operations are, so the keys share the budget, in rounds.
 
 use std::collections::BTreeMap;
 
@@ -33,8 +33,8 @@ pub enum Conclusion {
     Linearizable,
     /// No order explains the operations of one key. The evidence shows why.
     NotLinearizable(Evidence),
-    /// The budget was too small for an answer. This is neither a pass nor a failure. The text says
-    /// how far the search came.
+    /// The budget was too small for an answer. This is neither a pass nor a failure. The text
+    /// describes how far the search got.
     GaveUp(String),
 }
 
@@ -46,8 +46,8 @@ const ROUND_FACTOR: u64 = 4;
 /// The search for an explanation may take this many more steps than the search that failed.
 const EXPLAIN_STEPS: u64 = 100_000;
 
-/// Checks the history of these operations, in any order, and returns how many steps that took. The
-/// same history and budget always give the same result.
+/// Checks whether these operations, given in any order, are linearizable. Also returns the number
+/// of steps taken. The same history and budget always give the same result.
 pub fn check(operations: &[Operation], budget: Budget) -> (Conclusion, u64) {
     let mut room = budget.states;
     let mut by_key: BTreeMap<&str, OfKey<'_>> = BTreeMap::new();
@@ -61,8 +61,8 @@ pub fn check(operations: &[Operation], budget: Budget) -> (Conclusion, u64) {
         searches.map(|(key, operations)| (key, Search::new(operations))).collect();
     let mut round_steps = FIRST_ROUND_STEPS;
 
-    // Each open key gets some steps in each round. So the search finds a violation on an easy key
-    // before it has finished the hard ones.
+    // Each undecided key gets some steps in each round, so that a hard key cannot hide a violation
+    // on an easy one.
     while !open.is_empty() {
         if steps == budget.steps {
             return (Conclusion::GaveUp(gave_up(&open, keys, steps, room == 0)), steps);
@@ -83,7 +83,8 @@ pub fn check(operations: &[Operation], budget: Budget) -> (Conclusion, u64) {
         }
         if let Some((key, search)) = exhausted {
             open.clear(); // frees the memory of the other searches for the explanation
-            // This key now has all the room, so the search gets at least as far with the same steps.
+            // This key now has the whole cache, so the search gets at least as far in the same
+            // number of steps.
             let steps_max = search.steps_made.saturating_add(EXPLAIN_STEPS);
             let orders = search.dead_ends(steps_max, &mut { budget.states });
             let blocked = search.blocked().unwrap_or_default();

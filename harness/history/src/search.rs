@@ -1,5 +1,5 @@
-//! The search for an order of one key's operations. It is the algorithm of Wing and Gong, with
-//! Lowe's memory of visited states.
+//! The search for a linearization of one key's operations: the backtracking algorithm of Wing and
+//! Gong, with Lowe's cache of visited configurations.
 
 use std::collections::HashSet;
 
@@ -8,31 +8,32 @@ use crate::history::Operation;
 use crate::kv::{KvState, Step, prepare, readable_states};
 use crate::visited::{Visited, fingerprint};
 
-/// The result of one part of the search.
+/// The result of one call of `Search::run`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Progress {
     /// There is an order.
     Found,
     /// There is no order.
     Exhausted,
-    /// Not known yet. The next part continues from here.
+    /// Not known yet. The next call continues from here.
     Open,
 }
 
 /// A search that can stop after any step and continue later.
 ///
-/// Each step applies one of the operations that were called before the next return. If no such
-/// operation fits, the search takes the last one back. It never visits the same configuration
-/// twice: the same operations done, with the same state.
+/// Each step tries one of the operations that were called before the next return. If none is legal,
+/// the search backtracks. It never visits the same configuration twice: the same set of linearized
+/// (*done*) operations, with the same state.
 pub(crate) struct Search<'h> {
     pub(crate) operations: OfKey<'h>,
     steps: Vec<Step>,
     events: Events,
-    /// The reads that restrict the operations before them, in the order in which they returned.
+    /// The gets that returned a value, and so constrain the operations before them, in the order of
+    /// their returns.
     awaited: Vec<usize>,
-    /// The place in `awaited` of the first read that is not done.
+    /// The index in `awaited` of the first get that is not done.
     next_awaited: usize,
-    /// The last pair that was found: one of those reads, and an operation that could start its
+    /// Caches the last result of `starter_of`: an awaited get, and a put that could start its
     /// value.
     starter: Option<(usize, usize)>,
     is_done: Vec<bool>,
@@ -44,23 +45,23 @@ pub(crate) struct Search<'h> {
     path: Vec<Done>,
     cursor: Cursor,
     visited: Visited,
-    /// See [`readable_states`]. They cost about a step for each byte that was read. So the search
-    /// computes them only after it has made that many steps, which is rare.
+    /// See [`readable_states`]. Computing them costs about one step per byte read, so the search
+    /// does that only after it has taken that many steps, which is rare.
     readable: Option<HashSet<KvState>>,
     bytes_read: u64,
-    /// The furthest return that no order could reach so far.
+    /// The latest return at which the search has hit a dead end so far.
     furthest: Option<Entry>,
     collect: Option<Collect>,
     pub(crate) steps_made: u64,
 }
 
-/// An operation that was done.
+/// An operation on the current path, with the data needed to undo it.
 struct Done {
     number: usize,
     before: KvState,
     /// The limit of the cursor, if the operation never returned.
     limit: Option<Entry>,
-    /// Whether it is a read. Then no other operation needs to be tried in its place.
+    /// Whether the operation is a read. Backtracking tries no other operation in a read's place.
     read: bool,
     next_awaited: usize,
 }
@@ -69,15 +70,15 @@ struct Done {
 #[derive(Clone, Copy)]
 struct Cursor {
     entry: Entry,
-    /// Set after all operations that returned were tried. Next come the operations that never
-    /// returned, and were called before this return.
+    /// The next return, once all candidates that returned have been tried. The cursor then visits
+    /// the pending operations that were called before this return.
     limit: Option<Entry>,
 }
 
 /// The operations of one key.
 pub(crate) type OfKey<'h> = Vec<&'h Operation>;
 
-/// Dead ends at the same return, with different states.
+/// Collects the dead ends at the return `at`, one for each state, for the counterexample.
 struct Collect {
     at: Entry,
     found: Vec<(KvState, Vec<usize>)>,
@@ -116,7 +117,8 @@ impl<'h> Search<'h> {
         }
     }
 
-    /// Takes at most `steps` steps. Each tries one operation.
+    /// Continues the search for at most `steps` steps. Each tries one operation. `room` is the
+    /// number of configurations that may still be cached.
     pub(crate) fn run(&mut self, steps: u64, room: &mut usize) -> Progress {
         let end = self.steps_made.saturating_add(steps);
         loop {
@@ -152,8 +154,8 @@ impl<'h> Search<'h> {
         }
     }
 
-    /// After the search has found no order: the operation whose return no order could reach,
-    /// although all earlier ones fit.
+    /// After a failed search, the first operation that cannot be linearized: all operations that
+    /// returned earlier can.
     pub(crate) fn blocked(&self) -> Option<usize> {
         self.events.operation(self.furthest?)
     }
@@ -176,8 +178,8 @@ impl<'h> Search<'h> {
         let read = step.is_read();
         let done = self.done ^ self.fingerprints[number];
         if !read {
-            // This operation never returned and changes nothing here, but it may change something
-            // later.
+            // Skip a pending write that changes nothing here. It stays available, because it may
+            // change something later.
             let wasted = limit.is_some() && after == self.state;
             if wasted || self.leads_nowhere(number) || !self.visit(done, after, room) {
                 return;
@@ -194,8 +196,8 @@ impl<'h> Search<'h> {
         self.cursor = Cursor { entry: self.events.first(), limit: None };
     }
 
-    /// Returns whether the configuration is new. All states that no get can read count as one, so
-    /// the order of overwritten appends does not matter.
+    /// Records a configuration, and returns whether it is new. All states that no get can read
+    /// count as one, so the order of overwritten appends does not matter.
     fn visit(&mut self, done: u128, state: KvState, room: &mut usize) -> bool {
         if self.readable.is_none() && self.bytes_read < self.steps_made {
             self.readable = Some(readable_states(&self.operations));
@@ -205,15 +207,15 @@ impl<'h> Search<'h> {
         self.visited.is_new(if matters { done ^ fingerprint(&state) } else { done }, room)
     }
 
-    /// Whether the next read is the one to explain. An explanation shows the real values, not those
-    /// that the read needs.
+    /// Whether the next get is the one that the counterexample is about. Pruning is off then, so
+    /// that the report shows the real values, not only those that the get needs.
     fn is_explaining(&self) -> bool {
         let returned = || self.events.returned(self.awaited()?);
         self.collect.as_ref().is_some_and(|collect| Some(collect.at) == returned())
     }
 
-    /// Takes back the last operation and the reads after it. A possible read never has to come
-    /// later. Returns whether there was an operation.
+    /// Backtracks: undoes the last write and the reads after it. A legal read never needs to be
+    /// tried later. Returns whether there was a write to undo.
     fn take_back(&mut self) -> bool {
         while let Some(last) = self.path.pop() {
             self.events.unlift(last.number);
@@ -230,13 +232,14 @@ impl<'h> Search<'h> {
         false
     }
 
-    /// The next read that restricts the operations before it.
+    /// The next get that constrains the operations before it.
     fn awaited(&self) -> Option<usize> {
         self.awaited.get(self.next_awaited).copied()
     }
 
-    /// Whether the next read cannot get its answer if this operation is done now. The answer must
-    /// either continue the current state, or start with an operation that was called in time.
+    /// Lookahead: whether applying operation `number` now makes the next get's answer impossible.
+    /// That answer must either extend the new state, or start with a put that was called before the
+    /// get returned.
     fn leads_nowhere(&mut self, number: usize) -> bool {
         let Some(awaited) = self.awaited() else { return false };
         let Some(answer) = self.operations[awaited].read() else { return false };
@@ -252,8 +255,8 @@ impl<'h> Search<'h> {
         starter.is_none()
     }
 
-    /// An operation other than `number` that is not done yet, and that was called in time to start
-    /// the value of the read `awaited`.
+    /// Finds a put other than `number` that is not done, starts `answer`, and was called before the
+    /// get `awaited` returned.
     fn starter_of(&self, awaited: usize, answer: &str, number: usize) -> Option<usize> {
         let returned = self.events.returned(awaited)?;
         [self.events.first(), self.events.first_pending()].into_iter().find_map(|first| {
@@ -271,7 +274,7 @@ impl<'h> Search<'h> {
         })
     }
 
-    /// Notes the operation that no order can reach: the next read, or else the next return.
+    /// Records a dead end at the return of the next get, or else at the next return.
     fn note_dead_end(&mut self, limit: Option<Entry>) {
         let awaited = self.awaited().and_then(|number| self.events.returned(number));
         self.furthest = self.furthest.max(awaited.or(limit));

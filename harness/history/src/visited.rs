@@ -11,8 +11,8 @@ use std::hash::{BuildHasherDefault, DefaultHasher, Hash, Hasher};
 pub(crate) struct Visited(HashSet<u128, BuildHasherDefault<DefaultHasher>>);
 
 impl Visited {
-    /// Adds a configuration, if there is room: the number of states that the searches of all keys may
-    /// still remember. Returns whether it was not there before.
+    /// Adds a configuration if there is `room`, the number of states that the searches of all keys
+    /// may still cache. Returns whether the configuration was new.
     pub(crate) fn is_new(&mut self, fingerprint: u128, room: &mut usize) -> bool {
         if *room == 0 {
             return !self.0.contains(&fingerprint);
@@ -22,14 +22,14 @@ impl Visited {
         is_new
     }
 
-    /// Removes all of them.
+    /// Removes all configurations, and adds their number back to `room`.
     pub(crate) fn clear(&mut self, room: &mut usize) {
         *room += std::mem::take(&mut self.0).len();
     }
 }
 
-/// A fingerprint of a state, or of an operation's number. The fingerprint of a set is the exclusive
-/// or of its operations' fingerprints. So it is fast to add or remove one.
+/// A fingerprint of a state, or of an operation's number. The fingerprint of a set is the XOR of
+/// its operations' fingerprints, so adding or removing one is fast.
 pub(crate) fn fingerprint(of: &impl Hash) -> u128 {
     let [low, high] = [0_u8, 1].map(|half| {
         let mut hasher = DefaultHasher::new();

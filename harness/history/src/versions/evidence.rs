@@ -8,10 +8,10 @@ use labapi::Versioned;
 use super::operation::{Operation, describe_found};
 use crate::Evidence;
 
-/// An operation that no order has a place for.
+/// The counterexample for a key with versions: an operation that cannot be linearized.
 #[derive(Clone, Debug)]
 pub struct Misfit {
-    /// Its `values` and its `answer` are in words, with their versions.
+    /// The evidence. Its `values` and its `answer` are descriptions that include the versions.
     pub evidence: Evidence,
 }
 

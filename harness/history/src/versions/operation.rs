@@ -39,14 +39,16 @@ pub struct Operation {
     pub request: Request,
     /// The time of its call.
     pub call: Duration,
-    /// `None` if it never returned. Then it may take effect at any time after its call, or never.
+    /// The time and the answer of its return. `None` if it never returned; it may then take effect
+    /// at any time after its call, or never.
     pub returned: Option<(Duration, Answer)>,
-    /// Whether the server may have handled a copy whose reply the clerk did not get in time.
+    /// Whether the server may have handled a copy of the request whose reply the clerk did not get
+    /// in time.
     pub has_missed_reply: bool,
 }
 
 impl Operation {
-    /// `None` until it returns.
+    /// The answer, or `None` until the operation returns.
     pub fn answer(&self) -> Option<&Answer> {
         self.returned.as_ref().map(|(_, answer)| answer)
     }
@@ -97,7 +99,7 @@ impl History {
         self.operations.len() - 1
     }
 
-    /// Operation `number` has returned.
+    /// Records the return of operation `number`.
     pub fn end(&mut self, number: usize, answer: Answer, now: Duration) -> &mut Operation {
         let returned = Some((self.next_time(now), answer));
         let operation = &mut self.operations[number];
@@ -112,7 +114,7 @@ impl History {
 }
 
 impl Request {
-    /// The request as the call of a clerk: `put("k", "a", 3)`.
+    /// Formats the request as a clerk's call: `put("k", "a", 3)`.
     pub fn describe(&self, key: &str) -> String {
         match self {
             Self::Get => format!("get({key:?})"),
@@ -137,7 +139,7 @@ impl fmt::Display for Operation {
     }
 }
 
-/// The state of a key, for a message.
+/// Describes the state of a key, for a failure message.
 pub fn describe_found(found: Option<&Versioned>) -> String {
     match found {
         Some(Versioned { value, version }) => format!("{} with version {version}", quoted(value)),

@@ -1,5 +1,5 @@
-//! Goes through the calls and returns of each key in order of time, and keeps every state that the
-//! key can have. This is Lowe's just-in-time linearization.
+//! Scans the calls and returns of each key in order of time, and tracks every state that the key
+//! can have. This is Lowe's just-in-time linearization.
 
 use std::collections::btree_map::Entry;
 use std::collections::{BTreeMap, BTreeSet};
@@ -27,7 +27,7 @@ struct State<'h> {
     /// 0 if the key does not exist.
     version: u64,
     value: &'h str,
-    /// The operations that were called, and have no place in the order yet.
+    /// The operations that were called, and are not linearized yet.
     open: BTreeSet<usize>,
 }
 
@@ -36,7 +36,7 @@ type Order = Option<usize>;
 
 struct Sweep<'h> {
     operations: &'h [&'h Operation],
-    /// Each link has an operation, and the order before it. So orders share their beginnings.
+    /// Each link holds an operation and the order before it, so orders share their prefixes.
     links: Vec<(usize, Order)>,
 }
 
@@ -71,8 +71,8 @@ fn check_key<'h>(operations: &'h [&'h Operation]) -> Result<(), Box<Misfit>> {
 type States<'h> = BTreeMap<State<'h>, Order>;
 
 impl<'h> Sweep<'h> {
-    /// Operation `number` returns. Returns the states in which it has a place, and those in which it
-    /// has none.
+    /// Handles the return of operation `number`. Returns the reachable states in which it is
+    /// linearized, and those in which it is not.
     fn place(&mut self, number: usize, states: States<'h>) -> (States<'h>, States<'h>) {
         let mut placed = States::new();
         let mut stuck = States::new();
@@ -93,8 +93,8 @@ impl<'h> Sweep<'h> {
         (placed, stuck)
     }
 
-    /// Places every open operation that fits now and can never write. A later place would be no
-    /// better for it.
+    /// Linearizes every open operation that is legal now and can never write. Delaying such an
+    /// operation gains nothing.
     fn settle(&mut self, (mut state, mut order): (State<'h>, Order)) -> (State<'h>, Order) {
         for number in state.open.clone() {
             let operation = self.operations[number];
@@ -106,7 +106,7 @@ impl<'h> Sweep<'h> {
         (state, order)
     }
 
-    /// The state after operation `number`, if it fits now.
+    /// The state after operation `number`, if it is legal in `state`.
     fn after(&self, state: &State<'h>, number: usize) -> Option<State<'h>> {
         let operation = self.operations[number];
         let mut next = state.clone();
@@ -126,7 +126,8 @@ impl<'h> Sweep<'h> {
         Some(self.links.len() - 1)
     }
 
-    /// Operation `number` has a place in none of the `stuck` states.
+    /// Builds the counterexample for operation `number`, which cannot be linearized in any of the
+    /// `stuck` states.
     fn misfit(&self, number: usize, stuck: &States<'h>) -> Misfit {
         let mut order = Vec::new();
         let mut link = stuck.values().next().copied().flatten();
