@@ -5,7 +5,8 @@ use labgob::Value;
 const FIELD_CHARS_MAX: usize = 60;
 const CHARS_MAX: usize = 220;
 
-/// The value for a sentence. Long lists and texts are shortened, so that all fields fit.
+/// Formats a value for a one-line message. Long lists and strings are shortened, so that all fields
+/// fit.
 pub fn in_brief(value: Value<'_>) -> String {
     let whole = value.to_string();
     if whole.len() <= FIELD_CHARS_MAX / 2 {
@@ -27,7 +28,7 @@ fn entry_in_brief((key, value): (Value<'_>, Value<'_>)) -> String {
     }
 }
 
-/// The beginning of `text`, and `...` if it has more than `chars_max` characters.
+/// Truncates `text` to `chars_max` characters, and adds `...` if it was longer.
 pub fn cut(text: String, chars_max: usize) -> String {
     match text.char_indices().nth(chars_max) {
         Some((end, _)) => format!("{}...", &text[..end]),

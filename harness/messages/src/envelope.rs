@@ -1,4 +1,4 @@
-//! A message with its parties, as one group sees it.
+//! A message with its sender and receiver, from the point of view of one group.
 
 use labrpc_host::{Direction, Message};
 
@@ -11,7 +11,7 @@ use crate::party::{GroupIndex, Parties, Party};
 pub enum Kind {
     /// Figure 2.
     RequestVote,
-    /// A question whether a vote would be granted. It changes nothing. Thesis, section 9.6.
+    /// Asks whether a vote would be granted, and changes no state. Thesis, section 9.6.
     PreVote,
     /// Figure 2.
     AppendEntries,
@@ -20,7 +20,7 @@ pub enum Kind {
 }
 
 impl Kind {
-    /// `None` if the paper has no such request.
+    /// The kind of `request`, or `None` if the paper has no such request.
     #[doc(hidden)]
     pub fn of(request: &Request<'_>) -> Option<Self> {
         match request {
@@ -102,7 +102,8 @@ impl Envelope<'_> {
         request_term(self.message)
     }
 
-    /// Whether this is a request of server `by`, or the reply to one.
+    /// Whether this message goes in `direction`, and belongs to a call of kind `of` that server
+    /// `by` made.
     pub fn is_of(&self, direction: Direction, of: Kind, by: usize) -> bool {
         self.message.direction() == direction
             && self.caller() == Some(by)

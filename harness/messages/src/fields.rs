@@ -8,8 +8,8 @@ use smallvec::SmallVec;
 
 /// Structs are searched to this depth.
 const DEPTH_MAX: u8 = 4;
-/// No log of a test gets this long, and no term this high. So the harness can calculate with the numbers
-/// below these without an overflow.
+/// An upper bound on indexes that no log in a test reaches. The harness can calculate with smaller
+/// numbers without an overflow.
 pub const INDEX_LIMIT: u64 = 1 << 20;
 /// Like [`INDEX_LIMIT`], for terms.
 pub const TERM_LIMIT: u64 = 1 << 48;
@@ -37,7 +37,8 @@ pub enum Field {
 impl Field {
     pub(crate) const COUNT: usize = Self::Success as usize + 1;
 
-    /// Whether a run can reach this number. The harness only compares the other fields.
+    /// Whether a run can reach this number in this field. The other fields need no limit, because
+    /// the harness only compares them.
     fn can_be(self, number: u64) -> bool {
         match self {
             Self::Term => number < TERM_LIMIT,
@@ -85,7 +86,8 @@ impl Field {
     }
 }
 
-/// The fields that count from 0. Each has its own flag, because a commit index may be a count instead.
+/// Which index fields of a submission count from 0. Each has its own flag, because a commit index
+/// may be a count instead.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Numbering {
     pub(crate) log: bool,
@@ -100,12 +102,13 @@ impl Numbering {
         self.log
     }
 
-    /// Whether a request of this run has named an entry while both ways to count still fitted.
+    /// Whether the numbering is only a guess: a request named an entry while both numberings were
+    /// still possible.
     pub fn is_guess(self) -> bool {
         self.is_guess
     }
 
-    /// The harness's number minus the number in this field.
+    /// The amount to add to this field to get the harness's index, which counts from 1.
     pub(crate) fn offset(self, field: Field) -> u64 {
         u64::from(match field {
             Field::PrevLogIndex | Field::LastIncludedIndex => self.log,
@@ -121,7 +124,8 @@ impl Numbering {
 pub(crate) struct Found<'a> {
     pub(crate) value: Value<'a>,
     depth: u8,
-    /// The struct `{ index, term }` that it is in. If that is `None`, `value` is this `None` too.
+    /// The struct `{ index, term }` that contains the field. If the message has `None` in place of
+    /// that struct, `value` is that `None` too.
     pub(crate) pair: Option<Value<'a>>,
 }
 
@@ -131,7 +135,7 @@ pub struct Fields<'a> {
     found: [Option<Found<'a>>; Field::COUNT],
     /// All fields that the paper does not have, without those that are structs.
     pub(crate) extras: SmallVec<[(&'a [u8], Value<'a>); 2]>,
-    /// The names of the structs and variants in it.
+    /// The names of the nested structs and variants.
     pub(crate) wrappers: SmallVec<[&'a [u8]; 2]>,
     numbering: Numbering,
 }
@@ -158,7 +162,8 @@ impl<'a> Fields<'a> {
         self
     }
 
-    /// Returns whether `parent` is a struct.
+    /// Collects the fields of `parent` and of its nested structs. Returns whether `parent` is a
+    /// struct.
     fn search(&mut self, parent: Value<'a>, depth: u8) -> bool {
         if DEPTH_MAX <= depth {
             return false;
@@ -184,7 +189,8 @@ impl<'a> Fields<'a> {
         }
     }
 
-    /// If two fields have the same name, the outer one is the paper's.
+    /// Records a field. If two fields have the same name, the outer one is the paper's, and the
+    /// inner one is an extra.
     fn add(&mut self, field: Field, name: &'a [u8], new: Found<'a>) {
         let slot = &mut self.found[field as usize];
         let inner = match *slot {
@@ -194,7 +200,8 @@ impl<'a> Fields<'a> {
         self.extras.extend(inner.map(|inner| (name, inner.value)));
     }
 
-    /// Returns whether this field is a struct `{ index, term }` that stands for two of the paper's.
+    /// If `pair` is a struct `{ index, term }` that stands for two fields of the paper, records
+    /// both, and returns `true`.
     fn add_pair(&mut self, name: &'a [u8], pair: Value<'a>, depth: u8) -> bool {
         let Some([of_index, of_term]) = Field::pair_named(name) else { return false };
         let parts = if pair.is_none() {
@@ -221,7 +228,8 @@ impl<'a> Fields<'a> {
         self.found(field).is_some()
     }
 
-    /// The number in this field. One that no run can reach cannot be read.
+    /// The number in this field. `None` if the field is missing, is no number, or is larger than
+    /// any run can reach.
     pub fn number(&self, field: Field) -> Option<u64> {
         let number = match self.numbering.offset(field) {
             0 => number(self.value(field)?)?,
@@ -275,7 +283,7 @@ pub(crate) fn unwrapped(mut value: Value<'_>) -> Value<'_> {
     value
 }
 
-/// `None` and negative numbers read as 0: no entry, or no term.
+/// Reads an integer. `None` and negative numbers read as 0, which means no entry, or no term.
 #[inline]
 pub(crate) fn number(value: Value<'_>) -> Option<u64> {
     value.as_u64().or_else(|| if is_none(value) { Some(0) } else { unwrapped(value).as_u64() })
@@ -303,7 +311,7 @@ pub(crate) fn find<'a>(parent: Value<'a>, name: &str) -> Option<Value<'a>> {
     below(parent, name, 0)
 }
 
-/// The first bytes in `value`. They may be inside an enum or a struct.
+/// The first byte string in `value`. It may be inside an enum or a struct.
 pub(crate) fn first_bytes(value: Value<'_>) -> Option<Value<'_>> {
     fn below(value: Value<'_>, depth: u8) -> Option<Value<'_>> {
         if value.as_bytes().is_some() {

@@ -18,7 +18,8 @@ pub struct EntryId {
 
 impl EntryId {
     /// A log with this end is at least as up to date as any other. The index fits every integer
-    /// type that a submission may use, and a request never has a term above its own.
+    /// type that a submission may use. A scripted vote request lowers the term to just below its
+    /// own.
     pub const BEST: Self = Self { index: 30_000, term: u64::MAX };
 
     /// Whether a log with this end is less up to date than one with the end `other`. The last terms
@@ -73,7 +74,7 @@ pub struct SnapshotArgs<'a> {
     pub term: u64,
     pub last: EntryId,
     pub data: Option<&'a [u8]>,
-    /// Whether the fields show that `data` is the whole snapshot. `None` if they do not tell.
+    /// Whether the fields show that `data` is the whole snapshot. `None` if they leave that open.
     pub is_whole: Option<bool>,
 }
 
@@ -81,7 +82,8 @@ pub struct SnapshotArgs<'a> {
 pub struct OtherArgs<'a> {
     pub method: &'a str,
     pub term: Option<u64>,
-    /// The highest number in it. It may be a commit index, or the last index that its sender holds.
+    /// The highest number in the request. It may be a commit index, or the last index that its
+    /// sender holds.
     pub index_max: u64,
     pub reach: Reach,
 }
@@ -89,13 +91,14 @@ pub struct OtherArgs<'a> {
 /// The possible effect of a request that the paper does not have.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Reach {
-    /// It can only bring numbers, such as a term or a commit index.
+    /// The request carries only numbers, such as a term or a commit index.
     Numbers,
-    /// It may ask for a vote.
+    /// The request may ask for a vote.
     Votes,
-    /// It may change the log.
+    /// The request may change the log.
     Log,
-    /// It has the fields of one of the paper's requests, with values that mean something else.
+    /// The request has the fields of one of the paper's requests, but with values that the harness
+    /// cannot interpret.
     Everything,
 }
 
@@ -112,7 +115,8 @@ pub struct Entry<'a> {
 pub enum Command<'a> {
     /// The bytes that were given to `start`. A no-op entry has none.
     Plain(&'a [u8]),
-    /// The bytes of another type. They can only be compared with bytes of the same type.
+    /// The encoding of a command of another type. It can only be compared with other `Wrapped`
+    /// bytes.
     Wrapped(&'a [u8]),
 }
 
@@ -134,13 +138,13 @@ const APPEND: [Field; 4] =
 const SNAPSHOT: [Field; 3] = [Field::Term, Field::LastIncludedIndex, Field::LastIncludedTerm];
 
 impl<'a> Request<'a> {
-    /// Reads a request by the names of its fields. The method's name only says whether the request
-    /// is a pre-vote, which can look like a vote request.
+    /// Reads a request by the names of its fields. The method's name only decides whether the
+    /// request is a pre-vote, which can look like a vote request.
     pub fn read(method: &'a str, bytes: &'a [u8]) -> Self {
         Self::of(method, &Fields::of(bytes))
     }
 
-    /// The same for a message whose fields were found already.
+    /// Like `read`, for a message whose fields have already been found.
     pub fn of(method: &'a str, fields: &Fields<'a>) -> Self {
         if let Some(request) = append(fields).or_else(|| snapshot(fields)) {
             return request;

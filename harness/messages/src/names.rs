@@ -1,4 +1,4 @@
-//! The names that make a request a pre-vote.
+//! Recognises a pre-vote by the names in a request.
 
 use labgob::{Value, from_bytes};
 

@@ -1,7 +1,9 @@
-//! Finds out whether the messages of a submission count its entries from 0. The harness counts from 1.
+//! Detects whether the messages of a submission number log entries from 0, instead of from 1 as the
+//! harness does.
 //!
-//! Such a log needs a special value for "no entry": -1 or `None`. But a log that counts from 1 may use
-//! one too. So the first request that names an entry decides, if only one way to count fits it.
+//! Such a log needs a special value for "no entry": -1 or `None`. But a log that counts from 1 may
+//! use such a value too. So the first request that names an entry decides, if only one numbering
+//! fits it.
 
 use std::collections::BTreeSet;
 use std::sync::OnceLock;
@@ -20,7 +22,7 @@ pub(crate) struct Detector {
 #[derive(Default)]
 struct Evidence {
     likeliest: Numbering,
-    /// The numbers of entries in the requests that began with the first one.
+    /// The entry counts of the requests that started at the beginning of the log.
     lengths: BTreeSet<u64>,
 }
 
@@ -29,7 +31,7 @@ impl Detector {
         self.known.get().copied().unwrap_or_else(|| self.so_far.lock().likeliest)
     }
 
-    /// A server sends this request. Its numbers must not be translated yet.
+    /// Learns from a request that a server sends. Its numbers must not be translated yet.
     pub(crate) fn learn(&self, request: &Fields<'_>) {
         if self.known.get().is_none()
             && let Some(numbering) = self.so_far.lock().add(request)
@@ -40,7 +42,7 @@ impl Detector {
 }
 
 impl Evidence {
-    /// Returns the numbering if this request decides it.
+    /// Adds a request to the evidence, and returns the numbering if this request decides it.
     fn add(&mut self, request: &Fields<'_>) -> Option<Numbering> {
         self.likeliest.last_log_index |= request.is_none(Field::LastLogIndex);
         self.likeliest.leader_commit |= request.is_none(Field::LeaderCommit);
@@ -59,7 +61,7 @@ impl Evidence {
             }
             self.likeliest.is_guess = true;
             if field == Field::PrevLogIndex {
-                return Some(self.likeliest); // The lengths say nothing about later requests.
+                return Some(self.likeliest); // The lengths reveal nothing about later requests.
             }
         }
         None
@@ -78,7 +80,7 @@ impl Evidence {
         named.filter_map(|(field, _)| Some((field, request.number(field)?))).collect()
     }
 
-    /// `None` if this index fits both ways to count.
+    /// Whether this index shows that the log counts from 0. `None` if it fits both numberings.
     fn is_zero_based(&self, field: Field, index: u64) -> Option<bool> {
         match field {
             _ if index == 0 => Some(true),

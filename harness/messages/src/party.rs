@@ -32,8 +32,8 @@ impl fmt::Display for Label {
     }
 }
 
-/// A group of servers that run one Raft together, by its place in the run. The first group has 0.
-/// A configuration of part 4 names a group by a [`labapi::GroupId`] instead.
+/// Identifies a Raft group by its position in the run, from 0. A configuration of lab 4 identifies
+/// a group by a [`labapi::GroupId`] instead.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct GroupIndex(pub usize);
 
@@ -83,7 +83,7 @@ impl Party {
     }
 }
 
-/// The party behind each name in the network. A machine has the name of its party.
+/// Maps each name in the network to its party. A machine has the same name as its party.
 #[derive(Default)]
 pub struct Parties {
     names: RwLock<HashMap<String, Party>>,
@@ -97,7 +97,8 @@ impl Parties {
         self.names.write().insert(name, party);
     }
 
-    /// Every name that is not a server or a client belongs to the test.
+    /// The party with this name. Every name that is not a server's or a client's belongs to the
+    /// test.
     pub fn party(&self, name: &str) -> Party {
         self.names.read().get(name).copied().unwrap_or(Party::Test)
     }
@@ -107,7 +108,7 @@ impl Parties {
         self.detector.numbering()
     }
 
-    /// The marks of the pre-votes of this group, as far as they are known.
+    /// The pre-vote detector of this group, with all that it has learned so far.
     pub fn pre_votes(&self, group: GroupIndex) -> Arc<PreVotes> {
         self.pre_votes.lock().entry(group).or_default().clone()
     }

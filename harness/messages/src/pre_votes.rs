@@ -1,7 +1,7 @@
-//! Tells pre-votes from vote requests (thesis, section 9.6).
+//! Distinguishes pre-votes from real vote requests (thesis, section 9.6).
 //!
-//! A name settles it: that of the method, of a variant, or of a flag. Without a name, the first
-//! election shows it. A server with pre-votes asks a peer twice before it leads a term, and an
+//! The name of the method, of a variant, or of a flag usually identifies a pre-vote. Otherwise the
+//! first election does: a server with pre-votes asks a peer twice before it leads a term, and an
 //! additional field differs between the two requests.
 
 use labgob::Value;
@@ -14,7 +14,7 @@ use crate::names::is_pre_vote_name;
 /// An additional field: its name and its bytes.
 type Extra = (Vec<u8>, Vec<u8>);
 
-/// The pre-votes of one group.
+/// Recognises the pre-votes of one group.
 #[derive(Default)]
 pub struct PreVotes(Mutex<Knowledge>);
 
@@ -59,7 +59,7 @@ impl PreVotes {
         request
     }
 
-    /// Reads a request by what is known so far.
+    /// Reads a request, using what has been learned so far.
     pub fn read<'a>(&self, method: &'a str, fields: &Fields<'a>) -> Request<'a> {
         self.refine(Request::of(method, fields), fields)
     }
@@ -76,7 +76,7 @@ impl PreVotes {
         }
         let known = self.0.lock();
         match &known.marks {
-            // Its pre-votes have a name, so the additional fields mean something else.
+            // This submission names its pre-votes, so the additional fields mean something else.
             None if known.is_used => request,
             None => Request::PreVote { may_be_vote: Some((term, last)) },
             Some(marks) if extras(fields).iter().any(|extra| marks.contains(extra)) => {
@@ -91,8 +91,9 @@ fn extras(fields: &Fields<'_>) -> Vec<Extra> {
     fields.extras.iter().map(|(name, value)| (name.to_vec(), value.bytes().to_vec())).collect()
 }
 
-/// The values in which a pre-vote differs from the vote request after it. A pre-vote has the same
-/// term as that request, or the term before it; then the first one has term 0.
+/// Finds the field values in which a pre-vote differs from the vote request after it. A pre-vote
+/// has either the same term as that request, or the term before it, which is 0 in the first
+/// election.
 fn marks(early: &[EarlyRequest]) -> Vec<Extra> {
     for (place, first) in early.iter().enumerate() {
         let follows = |next: &&EarlyRequest| {

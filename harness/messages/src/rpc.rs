@@ -1,4 +1,4 @@
-//! The numbers of a request that outlive its bytes.
+//! A summary of a request, with only its numbers, so that it can outlive the message's bytes.
 
 use crate::figure2::Request;
 
@@ -10,7 +10,7 @@ pub enum Rpc {
     Vote {
         term: u64,
     },
-    /// It has the entries after `prev`, up to `last`.
+    /// An AppendEntries with the entries after `prev`, up to `last`.
     Append {
         term: u64,
         prev: u64,
@@ -42,7 +42,8 @@ impl Rpc {
         }
     }
 
-    /// `None` for a pre-vote, and for a request that the paper does not have.
+    /// The term of the request. `None` for a pre-vote, and for a request that the paper does not
+    /// have.
     pub fn term(self) -> Option<u64> {
         match self {
             Self::Vote { term } | Self::Append { term, .. } | Self::Snapshot { term, .. } => {

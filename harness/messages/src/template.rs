@@ -1,5 +1,5 @@
-//! Writes requests in the form of a submission: copies one that it has sent, and changes the fields
-//! of the paper. So additional fields stay valid.
+//! Builds requests in a submission's own format: copies a request that the submission has sent, and
+//! changes the fields of the paper. Additional fields therefore stay valid.
 
 use labgob::Value;
 use serde::Serialize;
@@ -27,7 +27,7 @@ const OPTIONAL: [Field; 7] = [
 ];
 
 impl Zeros {
-    /// For a submission that counts its entries in this way.
+    /// Creates an empty `Zeros` for a submission with this `numbering`.
     #[doc(hidden)]
     pub fn numbered(numbering: Numbering) -> Self {
         Self { numbering, ..Self::default() }
@@ -46,7 +46,8 @@ impl Zeros {
         }
     }
 
-    /// A copy of `request` with these numbers and, if there is one, these encoded entries or data.
+    /// A copy of `request` with these `numbers`. A `payload` replaces its entries or its snapshot
+    /// data, and must be encoded already.
     pub fn rewrite(
         &self,
         request: &[u8],
@@ -77,7 +78,8 @@ impl Zeros {
     }
 }
 
-/// Whether every field of `request` has a place that [`Zeros::rewrite`] can write to.
+/// Whether [`Zeros::rewrite`] can set every field of `request`. It cannot if a struct
+/// `{ index, term }` is `None`.
 pub fn is_complete(request: &[u8]) -> bool {
     let fields = Fields::of(request);
     let mut found = OPTIONAL.into_iter().filter_map(|field| fields.found(field));
@@ -139,7 +141,7 @@ pub fn has_zero_based_index(entry: Value<'_>, index: u64) -> bool {
     find(entry, "index").and_then(number) == index.checked_sub(1)
 }
 
-/// A copy of the `sample` entry with another place and command.
+/// A copy of the `sample` entry with another index, term and command.
 pub fn rewrite_entry(
     sample: Value<'_>,
     EntryId { index, term }: EntryId,

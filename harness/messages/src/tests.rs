@@ -1,4 +1,4 @@
-//! Each form of a message reads the same, and can be copied with other numbers.
+//! Tests that every form of a message reads the same, and can be copied with other numbers.
 
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
@@ -130,7 +130,7 @@ fn marked(term: u64, phase: impl Serialize) -> Vec<u8> {
     encoded(&Marked { term, candidate_id: 0, last_log_index: 0, last_log_term: 0, phase })
 }
 
-/// The knowledge after server 0 has sent these requests to server 1, and has won.
+/// The detector after server 0 has sent these requests to server 1, and has won.
 fn after_first_election(requests: &[Vec<u8>]) -> PreVotes {
     #[derive(Default, Serialize)]
     struct Heartbeat {

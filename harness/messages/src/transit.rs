@@ -1,4 +1,4 @@
-//! Decodes a message once, for the checkers and the record together.
+//! Decodes a message once, for both the checkers and the recorder.
 
 use std::cell::OnceCell;
 
@@ -8,7 +8,8 @@ use crate::fields::Fields;
 use crate::figure2::{Reply, Request};
 use crate::party::{Parties, Party};
 
-/// One stage of one message. Its first reader decodes it, and later ones get the same result.
+/// A message at one stage of its delivery. The first reader decodes it, and later readers get the
+/// cached result.
 pub struct Transit<'a> {
     /// The message and its stage.
     pub event: &'a Event<'a>,
@@ -19,7 +20,7 @@ pub struct Transit<'a> {
 }
 
 impl<'a> Transit<'a> {
-    /// Decodes nothing yet, because most stages need no contents.
+    /// Wraps `event` without decoding it, because most stages need no contents.
     pub fn new(event: &'a Event<'a>, directory: &'a Parties) -> Self {
         let (parties, request, reply) = Default::default();
         Self { event, directory, parties, request, reply }
@@ -32,7 +33,8 @@ impl<'a> Transit<'a> {
         *self.parties.get_or_init(|| (party(message.caller()), party(message.called())))
     }
 
-    /// The request, if it can be Raft's: it stays within a group, or comes from the scenario.
+    /// The decoded request, if it can be one of Raft's: it stays within a group, or comes from the
+    /// scenario.
     pub fn request(&self) -> Option<&Request<'a>> {
         self.request.get_or_init(|| self.read_request()).as_ref()
     }
@@ -59,7 +61,7 @@ impl<'a> Transit<'a> {
         })
     }
 
-    /// Whether the indexes in the messages of this run may be read wrongly by one.
+    /// Whether the harness may read the indexes in this run's messages off by one.
     pub fn has_unsure_indexes(&self) -> bool {
         self.directory.numbering().is_guess()
     }

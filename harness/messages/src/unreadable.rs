@@ -16,7 +16,7 @@ const NUMBERS: [&str; 8] = [
     "last_included_term",
 ];
 
-/// The first such field of a message, with its value and the kind of value that it should have.
+/// Describes the first unreadable field of a message: its name, its value, and the expected type.
 pub fn unreadable_value(message: &[u8]) -> Option<String> {
     let fields = Fields::of(message);
     let describe = |name: &str, value: Value<'_>, wanted: &str| {
