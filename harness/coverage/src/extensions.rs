@@ -11,7 +11,8 @@ use lab_rules::voters::{ServerSet, members};
 use labapi::extensions::Voters;
 use labrt_host::now;
 
-/// No message shows that a transfer has failed, so it counts for the time that T1 gives it.
+/// How long a leadership transfer counts as in progress. No message shows that a transfer has
+/// failed, so this is the time that T1 gives it.
 const TRANSFER_TIME: Duration = Duration::from_secs(1);
 
 pub(crate) struct Extensions {
@@ -24,11 +25,11 @@ pub(crate) struct Extensions {
 struct Server {
     is_pre_voting: bool,
     read_count: usize,
-    /// The successor, and the time of the call.
+    /// The successor in a leadership transfer, and the time of the call.
     transfer: Option<(usize, Duration)>,
-    /// The target configuration that it last accepted.
+    /// The target configuration that the server last accepted.
     target: Option<ServerSet>,
-    /// The configuration that it last applied.
+    /// The configuration that the server last applied.
     applied: Option<Voters>,
 }
 
@@ -83,7 +84,8 @@ impl Extensions {
         }
     }
 
-    /// The server has accepted a leader's request, so all that it began itself is over.
+    /// Records that the server has accepted a leader's request. That ends its own pre-vote,
+    /// transfer and configuration change.
     pub(crate) fn follows(&mut self, number: usize) {
         let server = &mut self.servers[number];
         server.is_pre_voting = false;

@@ -12,7 +12,8 @@ use labrt_host::now;
 
 use crate::extensions::Extensions;
 
-/// A change counts for this long. That is enough for an election and the first commits after it.
+/// How long a change, such as a restart, counts as recent. That is enough for an election and the
+/// first commits after it.
 const RECENT: Duration = Duration::from_secs(2);
 
 pub(crate) struct Group {
@@ -29,14 +30,16 @@ struct Server {
     shown: ShownState,
     is_up: bool,
     has_started: bool,
-    /// The last term that it has led in this incarnation, and its last index when that term began.
+    /// The last term that the server has led in this incarnation, and its last index when that term
+    /// began.
     leadership: Option<(u64, u64)>,
     change: Option<(Circumstance, Duration)>,
     last_index: u64,
-    /// The term of the leader that last sent or received an entry here.
+    /// The term of the last request that changed `last_index`, which the server sent as a leader or
+    /// accepted as a follower.
     entries_term: u64,
     snapshot: Option<Circumstance>,
-    /// For each peer: whether the end to it is enabled, and whether the link to it is cut.
+    /// For each peer: whether the `ClientEnd` to it is enabled, and whether the link to it is cut.
     is_enabled: Vec<bool>,
     is_cut: Vec<bool>,
 }
@@ -139,7 +142,8 @@ impl Group {
             .with(self.log_of(server))
             .with(server.snapshot.unwrap_or(Circumstance::NoSnapshot));
         let moment = self.extensions.add_circumstances(number, moment);
-        // A scenario disconnects a server just before it crashes it, so its links say nothing then.
+        // A scenario disconnects a server just before it crashes it, so its links mean nothing at a
+        // crash.
         if event == Circumstance::Crash { moment } else { moment.with(self.links_of(number)) }
     }
 

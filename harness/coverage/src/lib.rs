@@ -1,7 +1,8 @@
-//! Measures which coverage points a trial reaches. `lab_record::coverage` defines them.
+//! Measures which coverage points a trial reaches. A coverage point is two or three facts that hold
+//! for one server at the same moment. `lab_record::coverage` defines them.
 //!
-//! A [`Meter`] observes a trial. It reads only messages, saves and the acts of the scenario, so it
-//! works for any design. It decides no verdict, and changes no step of the trial.
+//! A [`Meter`] observes a trial. It reads only messages, saves and the scenario's actions, so it
+//! works for any design. It affects neither the verdict nor the steps of the trial.
 
 #![forbid(unsafe_code)]
 

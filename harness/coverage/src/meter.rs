@@ -22,9 +22,10 @@ struct Trial {
     directory: Arc<Parties>,
     groups: Vec<Group>,
     moves: Moves,
-    /// The clients that wait, and whether each one reads. `None` in a trial without clients.
+    /// The clients with a pending operation, and whether that is a read. `None` in a trial without
+    /// clients.
     waiting: Option<BTreeMap<usize, bool>>,
-    /// All facts of each moment so far.
+    /// For each event so far, the set of facts that held then.
     moments: BTreeSet<Combination>,
 }
 
@@ -125,7 +126,7 @@ impl Trial {
         }
     }
 
-    /// A message within a group. It has no caller if the peers are scripted.
+    /// Handles a message within a group. `from` is `None` if the peers are scripted.
     fn see_raft(&mut self, transit: &Transit<'_>, from: Option<ServerId>, to: ServerId) {
         let rpc = transit.request().map_or(Rpc::Other, Rpc::of);
         let group = &mut self.groups[to.group.0];

@@ -1,5 +1,5 @@
-//! The moves that cannot have finished yet. Nobody outside a group sees when a move ends, but in any
-//! design its two groups must first exchange a request and a reply.
+//! Tracks the shard moves that cannot have finished yet. The end of a move is invisible from
+//! outside, but in any design its two groups must first exchange a request and a reply.
 
 use std::collections::BTreeSet;
 
@@ -11,7 +11,7 @@ pub(crate) struct Moves {
     latest: Config,
     /// Each shard with each of its owners so far.
     owners: BTreeSet<(usize, GroupId)>,
-    /// The oldest one is first.
+    /// The unfinished moves, oldest first.
     open: Vec<Move>,
 }
 
