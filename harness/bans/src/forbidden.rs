@@ -17,15 +17,16 @@ pub struct Forbidden {
     pub name: &'static str,
     /// Why it is forbidden, and what to do instead.
     pub reason: &'static str,
-    /// Expressions that use it. The grader compiles them, to see that it still finds the symbols.
+    /// Expressions that use this part. The grader compiles them, to check that it still finds the
+    /// symbols.
     pub uses: &'static [&'static str],
-    /// Parts of its names in compiled code.
+    /// Substrings of its symbol names in compiled code.
     symbols: &'static [&'static str],
-    /// Parts of a source line that uses it, without blanks.
+    /// Substrings of a source line that uses it, after whitespace is removed.
     patterns: &'static [&'static str],
 }
 
-/// Everything that is forbidden, except for statics that can change.
+/// Everything that is forbidden, except for mutable statics.
 pub const FORBIDDEN: [Forbidden; 6] = [
     Forbidden {
         name: "the panic hook",
@@ -95,7 +96,7 @@ impl Forbidden {
         format!("{place} uses {}: {}", self.name, self.reason)
     }
 
-    /// The first line of `source` that seems to use this, from 1.
+    /// The number, from 1, of the first line of `source` that seems to use this.
     pub fn line(&self, source: &str) -> Option<usize> {
         let uses_it = |line: &str| {
             let code = line.split("//").next().unwrap_or_default();
@@ -106,7 +107,7 @@ impl Forbidden {
     }
 }
 
-/// The forbidden things that the files in `folder` seem to use, one a line.
+/// A message for each forbidden thing that the files in `folder` seem to use.
 ///
 /// # Errors
 /// If a file cannot be read.

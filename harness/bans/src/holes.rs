@@ -1,4 +1,5 @@
-//! Finds the two known holes of the compiler through which safe Rust can read and write any memory.
+//! Finds the two known soundness holes of the compiler through which safe Rust can read and write
+//! any memory.
 //!
 //! Code can hide them on purpose, for example in a macro. So this is not the only protection:
 //! `lab_record::Ordered::apart` keeps such code away from the record's pipe.
@@ -18,8 +19,8 @@ pub fn find_hole(name: &str, source: &str) -> Option<String> {
     ))
 }
 
-/// rust-lang/rust#25860: `&'a &'b` tells the compiler that `'b` outlives `'a`. But a function with
-/// such a parameter can also be called with lifetimes for which that is false.
+/// Finds the pattern of rust-lang/rust#25860. `&'a &'b` tells the compiler that `'b` outlives `'a`,
+/// but a function with such a parameter can also be called with lifetimes for which that is false.
 fn lifetimes(code: &str) -> Option<usize> {
     code.match_indices("&'").map(|(at, _)| at).find(|at| {
         let Some((outer, rest)) = lifetime(&code[*at..]) else { return false };
@@ -38,8 +39,8 @@ fn lifetime(code: &str) -> Option<(&str, &str)> {
     Some((&code[..end], code[end..].trim_start()))
 }
 
-/// rust-lang/rust#57893: a type `dyn Trait<Type = X>` has two associated types: the one that it
-/// names, and the one from the implementation for all types.
+/// Finds the pattern of rust-lang/rust#57893. A type `dyn Trait<Type = X>` gets two associated
+/// types: the one that it names, and the one from a blanket implementation.
 fn projection(code: &str) -> Option<usize> {
     code.match_indices("impl<").map(|(at, _)| at).find(|at| {
         let Some((head, body)) = code[*at..].split_once('{') else { return false };

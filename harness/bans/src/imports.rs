@@ -1,7 +1,8 @@
-//! Finds the paths in a crate's code, and writes each one out with the help of the `use` lines.
+//! Finds the paths in a crate's code, and expands each to its full form using the `use`
+//! declarations.
 //!
-//! This is no compiler: it expands no macros and knows no types. If a name is ambiguous, it stays as
-//! it is, so that a warning is rather missing than false.
+//! This is not a compiler: it expands no macros and knows no types. An ambiguous name stays
+//! unexpanded, because a missing warning is better than a false one.
 
 use std::ops::Range;
 
@@ -36,10 +37,11 @@ struct Names<'a> {
 
 const DEFINITIONS: [&str; 6] = ["struct", "enum", "type", "trait", "fn", "mod"];
 const OWN_ROOTS: [&str; 3] = ["crate", "super", "self"];
-/// An import may begin with the name of another one. Code that does not compile can have a circle.
+/// An import may begin with the name of another import. Code that does not compile can have a
+/// cycle, so expansion is limited.
 const EXPANSIONS_MAX: usize = 4;
 
-/// All paths of a crate. A name below a glob gives one path for each module that it may come from.
+/// All paths in a crate. A name that may come from a glob import gives one path for each such glob.
 pub(crate) fn full_paths<'a>(files: &[Code<'a>]) -> Vec<FullPath<'a>> {
     let all: Vec<Names<'_>> = files.iter().map(Names::of).collect();
     let mut found = Vec::new();
@@ -95,7 +97,8 @@ impl<'a> Names<'a> {
         names
     }
 
-    /// Limits the imports of a block to it, unless an inner block has limited them.
+    /// Limits the scope of a block's imports to that block, unless an inner block has already
+    /// limited it.
     fn end_block(&mut self, block: Option<(usize, usize)>, end: usize) {
         let Some((start, import_count)) = block else { return };
         for import in
@@ -105,9 +108,11 @@ impl<'a> Names<'a> {
         }
     }
 
-    /// Reads a tree such as `sync::{Arc, Mutex as Lock}` from the token `at` on, and moves behind it.
+    /// Reads a tree such as `sync::{Arc, Mutex as Lock}` starting at token `at`, and advances `at`
+    /// past it.
     fn read_use_tree(&mut self, code: &Code<'a>, at: &mut usize) {
-        // The prefixes of the open braces. A list, because a recursion could use up the stack.
+        // The prefixes of the open braces. This is an explicit stack, because recursion could
+        // overflow on deep nesting.
         let mut prefixes: Vec<Vec<&str>> = Vec::new();
         let mut path = Vec::new();
         let mut name = None;

@@ -1,9 +1,10 @@
 //! Lists and finds the things that lab code must not use.
 //!
-//! The grader refuses a submission for these things, and the battery warns of them:
+//! The grader rejects a submission that uses these, and the battery warns about them:
 //!
 //! * [`FORBIDDEN`] lists the parts of the standard library that servers could share.
-//! * [`find_hole`] finds the known bugs of the compiler that give safe code all memory.
+//! * [`find_hole`] finds the known soundness holes of the compiler, which let safe code access any
+//!   memory.
 //! * [`find_log_level`] finds changes of the level of `log`, which all servers share.
 //!
 //! [`UNCONTROLLED`] lists std's threads, locks, channels and clocks, which only cause a warning.

@@ -1,11 +1,13 @@
 //! Finds the one function of the crate `log` that lab code must not call.
 //!
-//! Its level is a static that all servers share, so they could signal through it. The function is
-//! inlined, and leaves no symbol. But no macro can build its name.
+//! The maximum level of `log` is a static that all servers share, so they could signal through it.
+//! `set_max_level` is inlined and leaves no symbol, so this searches the tokens. No macro can build
+//! its name.
 
 use crate::tokens::Code;
 
-/// A sentence for each file of a submission that sets the level. Each file is a name and a text.
+/// A message for each file of a submission that sets the level. Each file is given as its name and
+/// its text.
 pub fn find_log_level<'a>(files: impl Iterator<Item = (&'a str, &'a str)>) -> Vec<String> {
     Code::of_crate(files).iter().filter_map(log_level_in).collect()
 }

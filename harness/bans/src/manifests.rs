@@ -12,8 +12,7 @@ use toml::{Table, Value};
 /// The folder with the copies, by its path in the project.
 const ORIGINALS: &str = "harness/bans/manifests";
 
-/// A file that tells cargo how to build, and the lab's copy of it. Both paths start at the root of a
-/// workspace.
+/// A Cargo manifest, and the lab's copy of it. Both paths are relative to the workspace root.
 #[derive(Clone, Debug)]
 pub struct Manifest {
     /// Where cargo reads it.
@@ -53,8 +52,8 @@ const TABLES: [&str; 8] = [
 ];
 const KEYS: [&str; 3] = ["package.edition", "workspace.package.edition", "lib.path"];
 
-/// A sentence for each change to a manifest of `workspace` with which code may compile there, but not
-/// in a grading.
+/// A warning for each change to a manifest of `workspace` that may let code compile there, but not
+/// in the grader.
 pub fn manifest_warnings(workspace: &Path) -> Vec<String> {
     let read = |path: &Path| {
         let table: Table = fs::read_to_string(workspace.join(path)).ok()?.parse().ok()?;
@@ -86,7 +85,7 @@ fn changes(own: &Value, lab: &Value) -> Vec<String> {
         let lab = entries(lab);
         for (key, value) in own.into_iter().flatten() {
             match lab.and_then(|lab| lab.get(key)) {
-                // Another lint can only refuse more code.
+                // An added lint can only reject more code.
                 None if table.ends_with("lints.rust") => {}
                 None => changes.push(format!("adds `{key}` to [{table}]")),
                 Some(other) if other != value && !is_advice(other) => {
@@ -105,7 +104,7 @@ fn changes(own: &Value, lab: &Value) -> Vec<String> {
     changes
 }
 
-/// Whether this is the level of a lint that refuses nothing.
+/// Whether this value sets a lint to `warn`, which rejects no code.
 fn is_advice(value: &Value) -> bool {
     value.get("level").unwrap_or(value).as_str() == Some("warn")
 }

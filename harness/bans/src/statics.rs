@@ -1,14 +1,14 @@
-//! Finds the statics in a source that can change.
+//! Finds the mutable statics in a source file.
 //!
-//! A source shows only those whose type names a lock, an atomic or a cell. The grader searches the
-//! compiled code, and finds the others too.
+//! The source reveals only those whose type names a lock, an atomic or a cell. The grader searches
+//! the compiled code, and finds the others too.
 
 use crate::tokens::{Code, item_length};
 
 const MUTABLE_TYPES: [&str; 9] =
     ["Mutex", "RwLock", "Condvar", "Once", "OnceLock", "LazyLock", "Cell", "RefCell", "OnceCell"];
 
-/// A sentence for each such static. Those of `thread_local!` count whatever their type is.
+/// A message for each mutable static. Those in `thread_local!` count whatever their type is.
 pub(crate) fn mutable_statics(code: &Code<'_>) -> Vec<String> {
     let mut found = Vec::new();
     let mut thread_local_end = 0;

@@ -5,13 +5,13 @@ use rustc_lexer::TokenKind;
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Token<'a> {
     pub(crate) text: &'a str,
-    /// From 1.
+    /// The line number, from 1.
     pub(crate) line: usize,
     /// Whether it is a name or a keyword.
     pub(crate) is_word: bool,
 }
 
-/// The code of one file that the battery runs.
+/// The tokens of one file, without its unit tests.
 pub(crate) struct Code<'a> {
     pub(crate) name: &'a str,
     pub(crate) tokens: Vec<Token<'a>>,
@@ -86,7 +86,8 @@ pub(crate) fn starts_with(tokens: &[Token<'_>], texts: &[&str]) -> bool {
     tokens.iter().take(texts.len()).map(|token| token.text).eq(texts.iter().copied())
 }
 
-/// How many tokens the first item has. It ends with a `;`, with its block, or with the block around it.
+/// The number of tokens in the first item. An item ends with a `;`, with its own block, or with the
+/// enclosing block.
 pub(crate) fn item_length(tokens: &[Token<'_>]) -> usize {
     let mut depth = 0_usize;
     for (at, token) in tokens.iter().enumerate() {

@@ -1,7 +1,8 @@
 //! The threads, locks, channels and clocks of std, which the lab cannot control.
 //!
-//! A grading accepts them, because such code may pass. But it often hangs, or a seed does not repeat
-//! its run. So the battery names each use before it runs a test. `clippy.toml` lists the same items.
+//! The grader accepts them, because such code may pass. But it often hangs, or its runs are not
+//! reproducible from the seed. So the battery warns about each use before it runs a test.
+//! `clippy.toml` lists the same items.
 
 /// An item of the standard library that labrt replaces.
 #[derive(Debug, PartialEq, Eq, PartialOrd, Ord)]

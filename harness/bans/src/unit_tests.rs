@@ -1,5 +1,5 @@
-//! Finds the unit tests in sources: to keep the framework's out of a hand-out, and to name a student's
-//! that `cargo test` does not reach.
+//! Finds the unit tests in sources, to remove the framework's tests from a hand-out, and to warn
+//! about a student's tests that `cargo test` does not run.
 
 use std::fs;
 use std::ops::Range;
@@ -50,7 +50,7 @@ fn test_items(text: &str) -> Vec<Range<usize>> {
     items
 }
 
-/// A sentence for each student crate in `workspace` that has tests, and is no default member.
+/// A warning for each student crate in `workspace` that has tests, but is not a default member.
 pub fn skipped_unit_tests(workspace: &Path) -> Vec<String> {
     let Some(members) = default_members(workspace) else { return Vec::new() };
     let is_skipped = |krate: &&str| !members.contains(&Value::from(*krate));

@@ -1,4 +1,4 @@
-//! The warnings about a student's sources, which come before any test runs.
+//! The warnings about a student's sources that are printed before any test runs.
 
 use std::collections::BTreeSet;
 use std::path::Path;
@@ -14,8 +14,8 @@ use crate::statics::mutable_statics;
 use crate::tokens::Code;
 use crate::uncontrolled::{CLOCK, Uncontrolled};
 
-/// A sentence for each thing in the students' crates of `workspace` that the lab cannot control, or
-/// that a grading refuses. The costly ones come last, where the reader sees them.
+/// A warning for each thing in the students' crates of `workspace` that the lab cannot control, or
+/// that the grader rejects. Those that cost points come last, where the reader sees them.
 pub fn warnings(workspace: &Path) -> Vec<String> {
     let mut found = Vec::new();
     let mut refused = Vec::new();
@@ -33,8 +33,8 @@ pub fn warnings(workspace: &Path) -> Vec<String> {
     found
 }
 
-/// A sentence for each use of an [`Uncontrolled`] item in a submission. Each file is a name such as
-/// `raft/src/log.rs`, and a text.
+/// A warning for each use of an [`Uncontrolled`] item in a submission. Each file is given as a
+/// name, such as `raft/src/log.rs`, and its text.
 pub fn warnings_of_files<'a>(
     files: impl Iterator<Item = (&'a str, &'a str)> + Clone,
 ) -> Vec<String> {
@@ -45,9 +45,9 @@ pub fn warnings_of_files<'a>(
     STUDENT_CRATES.iter().flat_map(of_crate).collect()
 }
 
-/// The first thing in the students' crates of `workspace` that may make two runs of one seed differ,
-/// with its line. The arguments say whether the seed decides std's clocks, and the order of a
-/// `HashMap`.
+/// Describes the first thing in the students' crates of `workspace` that may make two runs of one
+/// seed differ, with its line. The flags tell whether the seed controls std's clocks, and the order
+/// of a `HashMap`.
 pub fn unseeded_input(workspace: &Path, seeds_clocks: bool, seeds_hashes: bool) -> Option<String> {
     let explain = |path: &FullPath<'_>| {
         let text = path.text.as_str();
