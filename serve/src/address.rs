@@ -8,7 +8,7 @@ use std::str::FromStr;
 use crate::error::Error;
 use crate::sign;
 
-/// `HOST:PORT`. The host is looked up at each use, because a peer may be away at the start.
+/// `HOST:PORT`. The host is resolved at each use, because a peer may be offline at startup.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Address {
     /// A name, an IPv4 address, or an IPv6 address in brackets.
@@ -21,12 +21,13 @@ impl Address {
         Self { host: Ipv4Addr::LOCALHOST.to_string(), port }
     }
 
-    /// Listens here. `flag` is the option that gave this address, for the error.
+    /// Binds a listener to this address. An error names `flag`, the option that gave the address.
     pub(crate) fn listen(&self, flag: &'static str) -> Result<TcpListener, Error> {
         self.listen_as_first_of(1, flag)
     }
 
-    /// The same, for a command that wants `count` consecutive ports. An error suggests such ports.
+    /// Like `listen`, for a command that needs `count` consecutive ports. If the port is taken, the
+    /// error suggests a free range.
     pub(crate) fn listen_as_first_of(
         &self,
         count: u16,
@@ -49,7 +50,7 @@ impl Address {
 impl FromStr for Address {
     type Err = &'static str;
 
-    /// A port without a host is on loopback.
+    /// Parses `HOST:PORT`. A port without a host is on loopback.
     fn from_str(text: &str) -> Result<Self, Self::Err> {
         const FORM: &str = "write HOST:PORT, such as 127.0.0.1:7000 or [::1]:7000, or only a port";
         let text = text.trim();
@@ -72,7 +73,7 @@ impl fmt::Display for Address {
     }
 }
 
-/// The addresses as `--peers` takes them.
+/// Formats the addresses as a value for `--peers`.
 pub(crate) fn list(addresses: &[Address]) -> String {
     Vec::from_iter(addresses.iter().map(Address::to_string)).join(",")
 }

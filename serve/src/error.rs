@@ -1,4 +1,4 @@
-//! Why a command ends without success, with the text and the exit code of each reason.
+//! The errors that end a command, each with its message and its exit code.
 
 use std::io;
 use std::path::PathBuf;
@@ -6,7 +6,7 @@ use std::path::PathBuf;
 use crate::disk::DiskError;
 use crate::output::complain;
 
-// These mean the same as for the grader.
+// These exit codes mean the same as the grader's.
 const FAILED: u8 = 1;
 const INCONCLUSIVE: u8 = 2;
 pub(crate) const USAGE: u8 = 3;
@@ -41,7 +41,7 @@ pub(crate) enum Error {
     )]
     StudentCode(String),
 
-    /// A process of a cluster has ended, and nobody killed it. The text has its last words.
+    /// A process of a cluster has exited without being killed. The text has its last output.
     #[error("error[cluster]: {0}")]
     ServerEnded(String),
 

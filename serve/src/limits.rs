@@ -12,34 +12,36 @@ pub(crate) const HEAD_BYTES_MAX: usize = 16 << 10;
 pub(crate) const HTTP_CONNECTIONS_MAX: usize = 256;
 /// How long an HTTP client may take to send the head of its next request, and then the body.
 pub(crate) const HTTP_READ_TIMEOUT: Duration = Duration::from_secs(10);
-/// A clerk does one operation at a time, so this is also the number of operations under way.
+/// A clerk does one operation at a time, so this also limits the operations in flight.
 pub(crate) const CLERKS_MAX: usize = 64;
 
 /// The largest size of the data that `cargo xtask bench serve` tests.
 pub(crate) const DATA_BYTES_ADVISED: usize = 16 << 20;
 
-/// A request or a reply between servers. A snapshot must fit into one.
+/// The size of a request or a reply between servers. A snapshot must fit into one frame.
 pub(crate) const FRAME_BYTES_MAX: usize = 64 << 20;
 /// The connections that a server accepts from all its peers together.
 pub(crate) const RPC_CONNECTIONS_MAX: usize = 1024;
-/// The calls under way to one peer. Each has a connection of its own.
+/// The number of calls in flight to one peer. Each has a connection of its own.
 pub(crate) const CALLS_MAX: usize = 256;
-/// The requests of one method that are under way to one peer. A single request may be larger.
+/// The total size of one method's requests in flight to one peer (a *lane*). A single request may
+/// be larger.
 pub(crate) const LANE_BYTES_MAX: usize = 1 << 20;
-/// A request of at most this size does not count there, so heartbeats and votes always pass.
+/// A request of at most this size does not count towards its lane, so heartbeats and votes always
+/// pass.
 pub(crate) const SMALL_REQUEST_BYTES: usize = 4 << 10;
-/// A request waits for room until this long after the last one entered or left.
+/// A request waits for room in its lane until this long after another request last entered or left.
 pub(crate) const LANE_TIMEOUT: Duration = Duration::from_millis(250);
-/// The time for a connection, and again for the answer to its greeting.
+/// The timeout for connecting to a peer, and then again for the reply to the greeting.
 pub(crate) const CONNECT_TIMEOUT: Duration = Duration::from_secs(1);
 /// A call fails if its peer is silent for this long. A clerk can then try two dead servers of five
-/// before its request ends.
+/// before its HTTP request times out.
 pub(crate) const CALL_TIMEOUT: Duration = Duration::from_secs(2);
 /// A server closes a peer's connection after this long without a request.
 pub(crate) const RPC_IDLE_TIMEOUT: Duration = Duration::from_secs(60);
 
-/// Raises the process's limit of open files. Many systems begin with fewer than the connections
-/// above need. If the system refuses, some connections fail, and the server goes on.
+/// Raises the process's limit of open files. Many systems start with fewer than the connections
+/// above need. If the system refuses, some connections fail, but the server keeps running.
 pub(crate) fn allow_more_open_files() {
     #[cfg(unix)]
     {

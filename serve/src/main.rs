@@ -13,9 +13,8 @@
 //! | [`cluster`] | several such processes on this machine, and their page |
 //! | [`check`] | clients and faults for a cluster, and the verdict |
 //!
-//! # Not in this crate
-//! Points, authentication and encryption. No other crate depends on this one, and it is no default
-//! member of the workspace. So `cargo test` never builds it.
+//! Points, authentication and encryption. No other crate depends on this one, and it is not a
+//! default member of the workspace, so `cargo test` never builds it.
 
 #![forbid(unsafe_code)]
 

@@ -1,4 +1,4 @@
-//! The folders that a server knows as the members of its cluster.
+//! Tracks which data folders belong to a server's cluster.
 //!
 //! Addresses cannot tell clusters apart: students copy the same ports, and one cluster may spell its
 //! addresses differently on each machine. So each data folder has a random ID, and the servers tell
@@ -13,12 +13,13 @@ pub(crate) type FolderId = u64;
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct Members {
     pub(crate) own: FolderId,
-    /// For each server, this one included, the folders with which it has taken part.
+    /// For each server, including this one, the IDs of the folders that it has used in this
+    /// cluster.
     known: Vec<BTreeSet<FolderId>>,
 }
 
 impl Members {
-    /// Those of a new folder, which knows only itself.
+    /// The members that a new folder knows: only itself, with a new random ID.
     pub(crate) fn new(me: usize, server_count: usize) -> Self {
         let own = rand::random();
         let known = (0..server_count).map(|server| (server == me).then_some(own));
@@ -37,8 +38,9 @@ impl Members {
         1 < self.known.iter().filter(|folders| !folders.is_empty()).count()
     }
 
-    /// Whether both have met others, and disagree about each server that both know. Two parts of a
-    /// new cluster may know no server in common, and a new folder may replace a lost one.
+    /// Whether the two belong to different clusters: both have met others, and they disagree about
+    /// every server that both know. Less is not enough, because two parts of a new cluster may know
+    /// no server in common, and a new folder may replace a lost one.
     pub(crate) fn are_strangers_to(&self, other: &Self) -> bool {
         let pairs = self.known.iter().zip(&other.known);
         let mut of_both = pairs.filter(|(ours, theirs)| !ours.is_empty() && !theirs.is_empty());

@@ -1,4 +1,5 @@
-//! Lines for the user. Unlike `println!`, these do not panic if nobody reads them any more.
+//! Prints lines for the user. Unlike `println!`, these functions do not panic if the stream is
+//! closed.
 
 use std::fmt::Display;
 use std::io::{self, Write};
@@ -20,7 +21,8 @@ pub(crate) fn complain(text: impl Display) {
 static LATEST: Mutex<Option<(String, Instant)>> = Mutex::new(None);
 static ALERTS: Mutex<Vec<String>> = Mutex::new(Vec::new());
 
-/// Prints a warning, but at most one a second: other programs can cause any number of them.
+/// Prints a warning, but at most one per second, because other programs can cause any number of
+/// them.
 pub(crate) fn warn(text: impl Display) {
     let mut latest = LATEST.lock();
     if latest.as_ref().is_none_or(|(_, at)| Duration::from_secs(1) < at.elapsed()) {
@@ -30,7 +32,7 @@ pub(crate) fn warn(text: impl Display) {
     }
 }
 
-/// Prints a warning that stays true, once.
+/// Prints a warning about a lasting condition, only the first time.
 pub(crate) fn alert(text: String) {
     let mut alerts = ALERTS.lock();
     if !alerts.contains(&text) {
@@ -40,7 +42,7 @@ pub(crate) fn alert(text: String) {
     }
 }
 
-/// All alerts, and the warning of the last seconds.
+/// All alerts, and the latest warning if it is from the last few seconds.
 pub(crate) fn warnings() -> Vec<String> {
     let latest = LATEST.lock().clone().filter(|(_, at)| at.elapsed() < Duration::from_secs(3));
     ALERTS.lock().iter().cloned().chain(latest.map(|(text, _)| text)).collect()

@@ -1,7 +1,8 @@
-//! Marks a TCP port as that of a cluster, and tells other commands on this machine which cluster it is.
+//! Marks a TCP port as belonging to a cluster, and tells other commands on this machine which
+//! cluster that is.
 //!
-//! The sign is the UDP port with the same number, on loopback. It stays while a server is down, and
-//! vanishes with the cluster's process.
+//! The marker, or *sign*, is a UDP socket on loopback with the same port number. It stays bound
+//! while a server is down, and is released when the cluster's process exits.
 
 use std::io;
 use std::net::{Ipv4Addr, TcpListener, UdpSocket};
@@ -35,7 +36,7 @@ impl Sign {
     }
 }
 
-/// The cluster that has this port, in its own words.
+/// Asks the cluster that holds this port to describe itself. `None` if no cluster answers.
 pub(crate) fn owner_of(port: u16) -> Option<String> {
     if Sign::new(port).is_ok() {
         return None;

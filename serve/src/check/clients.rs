@@ -1,4 +1,4 @@
-//! The clients of the check, and the history that they write.
+//! The clients of the check, and the history that they record.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -13,9 +13,9 @@ use tokio::time::{Instant, sleep, timeout};
 use crate::http::Client;
 
 /// The clients move on to new keys after this many operations. That keeps the values short, and the
-/// search for an order easy.
+/// linearizability check cheap.
 const OPERATIONS_PER_KEY_PAIR: usize = 200;
-/// After this long a client leaves its operation open, and begins the next.
+/// After this long, a client leaves its operation pending, and begins the next.
 const TIMEOUT: Duration = Duration::from_secs(3);
 
 /// The history of all clients.
@@ -44,7 +44,7 @@ impl ClientHistory {
     }
 }
 
-/// One client. It asks a random server each time, also one that is cut off.
+/// One client. It sends each operation to a random server, which may be cut off.
 #[derive(Debug)]
 pub(super) struct CheckClient {
     number: usize,
@@ -60,7 +60,7 @@ impl CheckClient {
         Self { number, record, ports, connections: BTreeMap::new() }
     }
 
-    /// Works until its task is aborted. An operation under way then stays open.
+    /// Runs operations until the task is aborted. An operation in flight then stays pending.
     pub(super) async fn work(mut self) {
         for count in 0.. {
             let input = self.draw(count);
@@ -69,7 +69,8 @@ impl CheckClient {
         }
     }
 
-    /// No put hides an append to a key `appends-N`, so its last value shows each lost write.
+    /// Draws an operation. The keys `appends-N` get no puts, so their last values reveal every lost
+    /// write.
     fn draw(&self, count: u64) -> KvInput {
         let pair = self.record.history.lock().operations().len() / OPERATIONS_PER_KEY_PAIR;
         let appends = format!("appends-{pair}");
@@ -87,7 +88,7 @@ impl CheckClient {
     /// Tries an operation once. Returns whether it got an answer.
     pub(super) async fn operate(&mut self, input: KvInput) -> bool {
         let port = self.ports[rand::random_range(0..self.ports.len())];
-        // Without a connection nothing is sent, so the history needs no open operation.
+        // Without a connection nothing is sent, so the history needs no pending operation.
         let Ok(Some(mut connection)) = timeout(TIMEOUT, self.connection(port)).await else {
             return false;
         };

@@ -1,4 +1,4 @@
-//! The course of a check: clients and faults, a last read of each key, and the verdict.
+//! Runs a check: clients and faults, then a last read of each key, and the verdict.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -56,11 +56,12 @@ pub(crate) async fn run(cluster: Arc<Cluster>, args: &ClusterArgs) -> Result<(),
         "repeated_appends": wrong.repeated.len(),
     });
     let written = std::fs::write(file, format!("{counts}\n"));
-    // A failed check matters more than its file.
+    // If the check has failed, report that instead of an error in writing the file.
     conclusion.and(written.map_err(|source| Error::NotWritten { file: file.clone(), source }))
 }
 
-/// These reads come after all acknowledged writes, so the history shows each write that is lost.
+/// Reads each key once more. These reads follow all acknowledged writes, so the history reveals
+/// every lost write.
 async fn read_all_keys(cluster: &Cluster, record: &Arc<ClientHistory>) -> Result<(), Error> {
     let mut client = CheckClient::new(CLIENT_COUNT, record, &cluster.ports);
     for key in record.keys() {
@@ -76,9 +77,9 @@ async fn read_all_keys(cluster: &Cluster, record: &Arc<ClientHistory>) -> Result
     cluster.check_processes()
 }
 
-/// A check passes only if it reached its end, and its history is right.
+/// Combines the two results. A check passes only if it ran to its end, and its history is correct.
 fn conclude(course: Result<(), Error>, verdict: Result<(), Error>) -> Result<(), Error> {
-    // A server that ends prints advice of its own.
+    // The error of a server that has exited already includes advice.
     let needs_advice = !matches!(course, Err(Error::ServerEnded(_)));
     let mut failures = Vec::new();
     match course {

@@ -1,4 +1,4 @@
-//! The faults of the check. After each, the cluster is whole again and must make progress.
+//! The faults of the check. After each fault, the cluster is healed and must make progress.
 
 use std::time::Duration;
 
@@ -12,7 +12,7 @@ use crate::cluster::Cluster;
 use crate::error::Error;
 use crate::output::say;
 
-/// A whole cluster must answer an operation within this time.
+/// A healed cluster must answer an operation within this time.
 pub(super) const PROGRESS_TIMEOUT: Duration = Duration::from_secs(30);
 /// How many operations get an answer between two faults.
 const ANSWERS_BETWEEN_FAULTS: usize = 40;
@@ -22,7 +22,7 @@ enum Fault {
     /// Clerks then repeat requests that may be in the log already.
     KillLeader,
     KillAny,
-    /// Only what was saved survives this.
+    /// Only persisted state survives this fault.
     KillAll,
     /// The old leader still has clients, and must not answer them.
     CutOffLeader,
@@ -55,7 +55,8 @@ impl<'a> Faults<'a> {
         Self { cluster, record, rng: ChaCha8Rng::seed_from_u64(seed), kill_count: 0, cut_count: 0 }
     }
 
-    /// Disturbs the cluster until it has killed at least `kills` processes, and leaves it whole.
+    /// Injects faults until at least `kills` processes have been killed, and leaves the cluster
+    /// healed.
     pub(super) async fn run(&mut self, kills: u32) -> Result<(), Error> {
         self.await_progress().await?;
         let mut round = Vec::new();
@@ -95,7 +96,7 @@ impl<'a> Faults<'a> {
         self.pause().await;
     }
 
-    /// Some pauses are shorter than an election, and some are longer.
+    /// Sleeps for a random time, which may be shorter or longer than an election.
     async fn pause(&mut self) {
         sleep(Duration::from_millis(self.rng.random_range(0..1000))).await;
     }
@@ -115,7 +116,8 @@ impl<'a> Faults<'a> {
         self.note(&format!("cut off server {server}"));
     }
 
-    /// The times are those of the history, so the evidence of a failure can be compared with them.
+    /// Prints a fault with its time on the history's clock, so that a reader can match it with the
+    /// evidence of a failure.
     fn note(&self, fault: &str) {
         let seconds = self.record.now().as_secs_f64();
         let answer_count = self.record.answer_count();

@@ -1,7 +1,7 @@
 //! `./grade.sh cluster --check`: clients work while servers are killed and cut off.
 //!
-//! * `course` is the check from its first write to its verdict
-//! * `clients` use the servers through HTTP, and write the history
+//! * `course` runs the check, from its first write to its verdict
+//! * `clients` call the servers over HTTP, and record the history
 //! * `faults` disturb the cluster
 //! * `verdict` judges the history
 

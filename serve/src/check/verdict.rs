@@ -26,8 +26,8 @@ pub(super) struct WrongAppends<'a> {
 }
 
 impl<'a> WrongAppends<'a> {
-    /// Looks only at keys without puts. Each append has a text of its own. This needs no search, so it
-    /// also works if the search gives up.
+    /// Finds the lost and the repeated appends, on keys without puts. Each append must have a
+    /// unique text. This needs no search, so it also works if the linearizability checker gives up.
     pub(super) fn find(operations: &'a [Operation]) -> Self {
         let mut last_reads = BTreeMap::new();
         let mut overwritten = BTreeSet::new();
@@ -75,7 +75,7 @@ mod tests {
 
     use super::*;
 
-    /// The verdict after an acknowledged append, an open one, and a read of `value`.
+    /// The verdict after an acknowledged append, a pending one, and a read of `value`.
     fn verdict(value: &str) -> String {
         let mut history = History::default();
         let acknowledged = history.call(0, KvInput::append("k", "(a)"), Duration::ZERO);

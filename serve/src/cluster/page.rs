@@ -46,7 +46,7 @@ pub(super) async fn serve(
     Error::system("serve the page")(error)
 }
 
-/// Prints the last words of each server that ends by itself.
+/// Prints the last output of each server that exits by itself.
 async fn report_ends(cluster: Arc<Cluster>) {
     let mut reported = vec![None; cluster.servers().len()];
     loop {
@@ -61,7 +61,7 @@ async fn report_ends(cluster: Arc<Cluster>) {
     }
 }
 
-/// Prints each warning of a server when it is new. Its log is a file that nobody may read.
+/// Prints each new warning of a server, because the user may never read the server's log file.
 async fn report_warnings(cluster: Arc<Cluster>) {
     let mut reported = vec![Vec::new(); cluster.servers().len()];
     loop {
@@ -98,12 +98,13 @@ async fn handle(cluster: Arc<Cluster>, request: Request) -> Result<Response, Ref
     }
     let (server, action) = server_and_action(&path, &cluster).ok_or_else(|| not_found(&cluster))?;
     if action == "kv" {
-        // The key is the query, because in a path a browser would drop the key `..`.
+        // The key is passed as the query, because a browser would drop the key `..` from a path.
         let target = format!("/kv/{}", request.uri().query().unwrap_or_default());
         return forward(cluster.ports[server], &target, request).await;
     }
     check_post(&request)?;
-    // The next process of a killed server continues the log that this one shows.
+    // Fetch the current view of the log first: after a kill, the server's next process continues
+    // from it.
     cluster.look_inside().await;
     match action {
         "kill" => drop(cluster.kill(server)),
@@ -119,7 +120,8 @@ async fn handle(cluster: Arc<Cluster>, request: Request) -> Result<Response, Ref
     Ok(http::text(StatusCode::NO_CONTENT, ""))
 }
 
-/// A link or an image on another site could send a GET, and the guard would not see that.
+/// Requires a POST, because a link or an image on another site could send a GET that the guard
+/// cannot detect.
 fn check_post(request: &Request) -> Result<(), Refusal> {
     if request.method() != Method::POST {
         return Err(Refusal::other_method("POST"));
@@ -127,7 +129,7 @@ fn check_post(request: &Request) -> Result<(), Refusal> {
     conditions::check_action(request.headers())
 }
 
-/// The servers that the body of a request lists.
+/// Parses one side of a partition from the request's body, a list of servers such as `0,1`.
 async fn side(request: Request, cluster: &Cluster) -> Result<Vec<usize>, Refusal> {
     let (head, body) = request.into_parts();
     let text = http::read_text(&head.headers, body).await?;

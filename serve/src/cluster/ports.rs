@@ -6,8 +6,8 @@ use std::ops::Range;
 
 use crate::sign::Sign;
 
-/// Systems give outgoing connections higher ports than these. So no connection takes the port of a
-/// killed server before it restarts.
+/// The system gives outgoing connections higher ports than these, so no connection takes the port
+/// of a killed server before it restarts.
 const PORTS: Range<u16> = 20_000..32_000;
 
 /// A TCP port that no other cluster on this machine takes.

@@ -8,7 +8,7 @@ use std::process::{Child, Command, Stdio};
 use crate::inside::Inside;
 use crate::server::{APART, CUT_OFF, RECONNECT};
 
-/// How much of the end of a server's output is searched for the reason of its end.
+/// How much of the end of a server's output is searched for the reason why it exited.
 const TAIL_BYTES: u64 = 16 << 10;
 /// How many lines are shown if it printed no reason.
 const TAIL_LINES: usize = 10;
@@ -17,18 +17,19 @@ const TAIL_LINES: usize = 10;
 pub(super) struct Process {
     program: PathBuf,
     args: Vec<std::ffi::OsString>,
-    /// The file that gets its stdout and stderr, and where the latest start began in it.
+    /// The file that gets the server's stdout and stderr, and the offset at which its latest start
+    /// began.
     log: PathBuf,
     log_offset: u64,
     child: Option<Child>,
-    /// A cut lasts through restarts, like an unplugged cable.
+    /// Whether the server is cut off. A cut lasts through restarts, like an unplugged cable.
     pub(super) is_cut_off: bool,
-    /// The servers on the other sides of a split. That lasts too.
+    /// The servers on the other sides of a partition. A partition also lasts through restarts.
     apart: Vec<usize>,
-    /// Whether a page shows it, and the latest answer for that page.
+    /// Whether a page shows this server, and the server's latest answer to `GET /inside`.
     pub(super) is_shown: bool,
     pub(super) inside: Option<Inside>,
-    /// How it ended, if nobody killed it.
+    /// Why the process exited, if it did so by itself.
     pub(super) last_output: Option<String>,
 }
 
@@ -48,12 +49,12 @@ impl Process {
         }
     }
 
-    /// The system's number of the process, if it runs.
+    /// The process ID, if the server is running.
     pub(super) fn id(&self) -> Option<u32> {
         self.child.as_ref().map(Child::id)
     }
 
-    /// Starts it, unless it runs.
+    /// Starts the process, unless it is running.
     pub(super) fn start(&mut self) -> io::Result<()> {
         if self.child.is_some() {
             return Ok(());
@@ -76,7 +77,7 @@ impl Process {
         Ok(())
     }
 
-    /// Sends SIGKILL, and waits for its end. Returns whether it was running.
+    /// Sends SIGKILL, and waits for the process to exit. Returns whether it was running.
     pub(super) fn kill(&mut self) -> bool {
         self.notice_end();
         let Some(mut child) = self.child.take() else { return false };
@@ -125,7 +126,7 @@ impl Process {
         self.last_output = Some(format!("has ended by itself, with {status}\n{text}"));
     }
 
-    /// The end of what it has printed since its latest start.
+    /// The end of the server's output since its latest start.
     fn output(&self) -> String {
         let read = || {
             let mut file = File::open(&self.log)?;

@@ -1,4 +1,5 @@
-//! The servers of a cluster: their ports, their folders, and what can be done to them.
+//! The servers of a cluster, with their ports and folders. Starts, kills, partitions and queries
+//! them.
 
 use std::ffi::OsString;
 use std::io;
@@ -41,17 +42,17 @@ pub(super) struct View {
     port: u16,
     process: Option<u32>,
     is_cut_off: bool,
-    /// The servers on the other sides of a split.
+    /// The servers on the other sides of a partition.
     apart: Vec<usize>,
     last_output: Option<String>,
     pub(super) status: Option<Status>,
-    /// For a server that is down, the last one.
+    /// The server's internals. For a server that is down, the last ones that it reported.
     inside: Option<Inside>,
 }
 
 impl Cluster {
-    /// A cluster whose servers have not started. Each has a folder and a log in `folder`. Server N
-    /// from 1 on takes the port N above `page_port`, if that is free.
+    /// Creates a cluster without starting its servers. Each has a data folder and a log file in
+    /// `folder`. Each server N except 0 takes port `page_port + N`, if that is free.
     pub(super) fn new(
         count: u8,
         folder: &Path,
@@ -103,7 +104,7 @@ impl Cluster {
         0..self.processes.len()
     }
 
-    /// From their next start, the servers keep what the page shows of their inside.
+    /// Makes the servers record their internals for the page, from their next start.
     pub(super) fn show(&self) {
         self.processes.iter().for_each(|process| process.lock().is_shown = true);
     }
@@ -113,7 +114,7 @@ impl Cluster {
         self.processes[server].lock().start().map_err(Error::system("start a server"))
     }
 
-    /// Returns whether the server was running.
+    /// Kills a server, and returns whether it was running.
     pub(crate) fn kill(&self, server: usize) -> bool {
         self.processes[server].lock().kill()
     }
@@ -126,7 +127,7 @@ impl Cluster {
         self.processes[server].lock().reconnect();
     }
 
-    /// Cuts each link between one of these servers and one of the rest. Earlier splits stay.
+    /// Partitions `side` from the other servers. Earlier partitions stay.
     pub(super) fn split(&self, side: &[usize]) {
         for server in self.servers() {
             let mut process = self.processes[server].lock();
@@ -138,7 +139,7 @@ impl Cluster {
         }
     }
 
-    /// Ends all splits and cuts.
+    /// Ends all partitions and cuts.
     pub(super) fn heal(&self) {
         for process in &self.processes {
             let mut process = process.lock();
@@ -147,14 +148,14 @@ impl Cluster {
         }
     }
 
-    /// Why a server has ended, if nobody killed it.
+    /// Why a server has exited, if it did so by itself.
     pub(super) fn last_output(&self, server: usize) -> Option<String> {
         let mut process = self.processes[server].lock();
         process.notice_end();
         process.last_output.as_ref().map(|text| format!("server {server} {text}"))
     }
 
-    /// Fails if a server has ended, and nobody killed it.
+    /// Fails if a server has exited by itself.
     pub(crate) fn check_processes(&self) -> Result<(), Error> {
         match self.servers().find_map(|server| self.last_output(server)) {
             Some(text) => Err(Error::ServerEnded(text)),
@@ -179,7 +180,7 @@ impl Cluster {
         Ok(())
     }
 
-    /// The server that says that it leads. If several do, the highest term wins.
+    /// The server that reports itself as the leader. If several do, the highest term wins.
     pub(crate) async fn leader(&self) -> Option<usize> {
         let statuses = self.statuses().await.into_iter().enumerate();
         let answers = statuses.filter_map(|(server, status)| Some((server, status?)));
@@ -206,7 +207,8 @@ impl Cluster {
         views.collect()
     }
 
-    /// Renews what the cluster remembers of the inside of each running server.
+    /// Fetches the internals of each running server, and stores them. It ignores the answer if the
+    /// process has changed meanwhile.
     pub(super) async fn look_inside(&self) {
         let asked = Vec::from_iter(self.processes.iter().map(|process| process.lock().id()));
         for (server, inside) in self.ask_all("/inside").await.into_iter().enumerate() {

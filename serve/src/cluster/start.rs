@@ -22,7 +22,7 @@ pub(crate) fn run(args: ClusterArgs) -> Result<(), Error> {
     let cluster = Arc::new(Cluster::new(args.servers, &folder, args.service, page_port)?);
     if let Some(page) = &page {
         cluster.show();
-        // If this fails, only the error of another command is less exact.
+        // Ignore a failure: it only makes another command's error about a taken port less specific.
         let _ = page.local_addr().and_then(|address| cluster.publish_ports(address));
     }
     let fate = match (&temporary, args.check) {
@@ -95,7 +95,8 @@ fn abort_at_signal(work: &AbortHandle) -> io::Result<()> {
     Ok(())
 }
 
-/// As under `nohup`. Only unsafe code can ask the system, but a child inherits the answer.
+/// Whether SIGHUP is ignored, as under `nohup`. Asking the system needs unsafe code, so this tests
+/// a child process, which inherits the setting.
 #[cfg(unix)]
 fn is_hangup_ignored() -> bool {
     let child = std::process::Command::new("/bin/sh").args(["-c", "kill -HUP $$"]).output();

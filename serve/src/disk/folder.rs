@@ -12,7 +12,7 @@ use super::members_file::MembersFile;
 use crate::members::Members;
 
 pub(super) const DATA_FILE: &str = "raftlab.data";
-/// The data file is replaced now and then, so the lock needs a file of its own.
+/// The lock has a file of its own, because the data file is sometimes replaced.
 const LOCK_FILE: &str = "raftlab.lock";
 
 /// Whether `--peers` may differ from the list with which a folder was written.
@@ -29,26 +29,26 @@ pub(crate) struct Folder {
     pub(super) owner: Owner,
     /// The values of the last save.
     pub(crate) contents: Contents,
-    /// Whether it had no data file.
+    /// Whether the folder had no data file.
     pub(crate) is_empty: bool,
     pub(crate) members: Members,
-    /// The system releases the lock when the process ends, in whatever way.
+    /// Holds the lock. The system releases it when the process ends, even by a kill.
     _lock: File,
 }
 
 impl Folder {
-    /// Locks and reads the folder of `owner`. Makes it, if it does not exist.
+    /// Locks and reads the folder of `owner`. Creates the folder if it does not exist.
     pub(crate) fn open(path: &Path, owner: Owner, addresses: Addresses) -> Result<Self, DiskError> {
         let lock = lock(path)?;
         let file = path.join(DATA_FILE);
         let contents = match fs::read(&file) {
             Ok(bytes) => Some(contents_for(owner, addresses, &bytes, file)?),
-            // A link to a missing file is no new folder: its disk may not be mounted.
+            // A dangling symlink does not mean a new folder: its disk may not be mounted.
             Err(error) if error.kind() == io::ErrorKind::NotFound && !file.is_symlink() => None,
             Err(source) => return Err(DiskError::Open { path: file, source }),
         };
         let is_empty = contents.is_none();
-        // Without its data it is another folder, whatever else is left in it.
+        // A folder without a data file gets a new ID, even if an old members file is left in it.
         let members = if is_empty { None } else { MembersFile::new(path).read(owner)? };
         let new_members = || Members::new(owner.me as usize, owner.server_count as usize);
         let contents = contents.unwrap_or_default();

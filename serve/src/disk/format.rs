@@ -3,8 +3,8 @@
 //! A file has a fixed number of blocks: a header, the saves, and zeros for later saves. A save holds
 //! only the bytes that differ from the save before it.
 //!
-//! A disk writes a block of 512 bytes whole or not at all. So after a crash, each block of the last
-//! save is either right or still zero, and every other difference is damage.
+//! A disk writes a block of 512 bytes atomically. So after a crash, each block of the last save is
+//! either valid or still zero, and anything else is corruption.
 
 use std::fmt;
 
@@ -12,7 +12,7 @@ use super::tail::Tail;
 
 pub(super) const FORMAT: u64 = 1;
 pub(super) const BLOCK_BYTES: usize = 512;
-/// The rest of a block has the number of its save, and its checksum.
+/// The other 8 bytes of a block hold the number of its save, and its checksum.
 const PAYLOAD_BYTES: usize = BLOCK_BYTES - 8;
 const MAGIC: &[u8; 16] = b"raftlab kv data\n";
 /// A save begins with four lengths.
@@ -85,7 +85,8 @@ impl<'a> Save<'a> {
         ])
     }
 
-    /// `None` keeps the snapshot. This reads none of the kept bytes, because there may be many.
+    /// The difference between `old` and a save that ends in `tail`. A `snapshot` of `None` keeps
+    /// the old one. The bytes before the tail are not compared, because there may be many.
     pub(super) fn of_tail(old: &Contents, tail: &'a Tail, snapshot: Option<&'a [u8]>) -> Self {
         let mut raft_state = Change::between(&old.raft_state[tail.offset..], &tail.bytes);
         raft_state.kept += tail.offset;
@@ -109,7 +110,7 @@ impl<'a> Save<'a> {
         }
     }
 
-    /// Its blocks, if it is save `number` of its file and begins at block `place`.
+    /// Encodes the blocks of save `number` of a file, starting at block `place`.
     pub(super) fn encode(&self, number: u32, place: usize) -> Vec<u8> {
         let lengths = self.0.iter().flat_map(|change| [change.kept, change.added.len()]);
         let mut payload: Vec<u8> = lengths.flat_map(|bytes| (bytes as u64).to_le_bytes()).collect();
@@ -138,7 +139,7 @@ pub(super) fn new_file(owner: Owner, contents: &Contents, spare_blocks: usize) -
     let nothing = Contents::default();
     let first = Save::between(&nothing, &contents.raft_state, &contents.snapshot).encode(1, 1);
     let used_blocks = 1 + first.len() / BLOCK_BYTES;
-    // The room grows with the contents, so that large contents are not copied more often.
+    // The spare space grows with the contents, so that large contents are not copied more often.
     let file_bytes = (used_blocks + spare_blocks.max(used_blocks)) * BLOCK_BYTES;
 
     let fields = [FORMAT, file_bytes as u64, owner.me, owner.server_count, owner.peers_checksum];
@@ -168,8 +169,8 @@ pub(super) fn read(file: &[u8]) -> Result<(Owner, Contents), Flaw> {
         rest = &rest[payloads.len()..];
         number += 1;
     }
-    // A crash may have interrupted save `number`. But then no other save follows it, and it is not
-    // the first, which was complete before the file got its name.
+    // A crash may have interrupted save `number`. But then no later save follows it. It also cannot
+    // be save 1, which was complete before the file was renamed into place.
     if number == 1 || rest.iter().flatten().any(|block| block.save != number) {
         return Err(Flaw::Save(number));
     }
@@ -179,7 +180,8 @@ pub(super) fn read(file: &[u8]) -> Result<(Owner, Contents), Flaw> {
 fn read_header(file: &[u8]) -> Result<Owner, Flaw> {
     let fields = file.strip_prefix(MAGIC).and_then(numbers).ok_or(Flaw::NoHeader)?;
     let [format, file_bytes, me, server_count, peers_checksum] = fields;
-    // Each later format keeps the header's block, so damage is not taken for a new format.
+    // Every later format keeps the header block's checksum, so corruption is not mistaken for a new
+    // format.
     open(file.get(..BLOCK_BYTES).ok_or(Flaw::NoHeader)?, 0)?;
     if format != FORMAT {
         return Err(Flaw::Format(format));
@@ -223,7 +225,8 @@ fn open(block: &[u8], place: usize) -> Result<Option<Block<'_>>, Flaw> {
     }
 }
 
-/// The place counts too, so a block in the wrong place has a wrong checksum.
+/// The checksum of a block. It covers the block's position, so a misplaced block has a wrong
+/// checksum.
 fn checksum(bytes: &[u8], place: usize) -> [u8; 4] {
     let mut hasher = crc32fast::Hasher::new();
     hasher.update(&(place as u64).to_le_bytes());

@@ -30,7 +30,7 @@ impl MembersFile {
         Self { folder: folder.to_owned() }
     }
 
-    /// `None` in a folder of release 0.6.0, which has no such file.
+    /// Reads the members. Returns `None` for a folder of release 0.6.0, which has no such file.
     pub(super) fn read(&self, owner: Owner) -> Result<Option<Members>, DiskError> {
         let path = self.folder.join(MEMBERS_FILE);
         match fs::read(&path) {

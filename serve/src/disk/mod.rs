@@ -4,7 +4,7 @@
 //! * `writer` makes each save durable, and `sync` waits for the disk
 //! * `tail` collects the changes of the Raft state between two writes
 //! * `format` turns saves into blocks with checksums, and back
-//! * `members_file` keeps the members of the cluster
+//! * `members_file` stores the members of the cluster
 
 mod error;
 mod folder;

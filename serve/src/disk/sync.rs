@@ -1,4 +1,4 @@
-//! Waits for the disk, as well as the file system allows.
+//! Syncs files and folders to the disk, as far as the file system supports that.
 
 use std::fs::File;
 use std::io::{self, ErrorKind};
@@ -11,7 +11,7 @@ pub(super) fn sync_file(file: &File) -> io::Result<()> {
 }
 
 /// Makes the names in a folder durable. Windows cannot do that, nor can the shared folders of some
-/// virtual machines. There is nothing more to ask of them.
+/// virtual machines, so there it returns `Ok` without a sync.
 pub(super) fn sync_folder(path: &Path) -> io::Result<()> {
     if !cfg!(unix) {
         return Ok(());
@@ -20,7 +20,8 @@ pub(super) fn sync_folder(path: &Path) -> io::Result<()> {
     or_if_unsupported(or_if_unsupported(folder.sync_all(), || plain_fsync(&folder)), || Ok(()))
 }
 
-/// After any other error the system may have dropped the data, so a second try proves nothing.
+/// Calls `instead` if the first sync is unsupported. After any other error, the system may have
+/// dropped the data, so a second try would prove nothing.
 fn or_if_unsupported(
     result: io::Result<()>,
     instead: impl FnOnce() -> io::Result<()>,

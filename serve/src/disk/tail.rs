@@ -8,7 +8,8 @@ pub(crate) struct Tail {
 }
 
 impl Tail {
-    /// Adds a save. Its first `kept_bytes` are the same as in the save before it.
+    /// Merges a new save into the tail. The first `kept_bytes` of `raft_state` are the same as in
+    /// the previous save.
     pub(crate) fn update(&mut self, raft_state: &[u8], kept_bytes: usize) {
         self.offset = self.offset.min(kept_bytes);
         self.bytes.truncate(kept_bytes - self.offset);

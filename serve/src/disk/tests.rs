@@ -19,7 +19,8 @@ fn contents(raft_state: &[u8], snapshot: &[u8]) -> Contents {
     Contents { raft_state: raft_state.to_vec(), snapshot: snapshot.to_vec() }
 }
 
-/// A file with these saves, and the first block of each save after the first, and the first spare one.
+/// Builds a file with these saves. Also returns the first block of each save after the first,
+/// followed by the first spare block.
 fn file_of(saves: &[Contents]) -> (Vec<u8>, Vec<usize>) {
     let (mut file, mut place) = format::new_file(OWNER, &saves[0], 32);
     let mut places = vec![place];
@@ -37,7 +38,7 @@ fn erase(file: &mut [u8], block: usize) {
     file[block * BLOCK_BYTES..][..BLOCK_BYTES].fill(0);
 }
 
-/// Values that often begin alike, as those of one server do.
+/// Generates values that often share a prefix, as successive saves of a server do.
 fn saves() -> impl Strategy<Value = Vec<Contents>> {
     let value = || {
         (0..900_usize, vec(any::<u8>(), 0..20))
@@ -104,7 +105,7 @@ proptest! {
     }
 }
 
-/// Never write this fixture again: each later release must read it.
+/// Never regenerate this fixture: every later release must read it.
 #[test]
 fn a_folder_of_format_1_opens() {
     let fixture = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/fixtures/format-1.data");
@@ -115,7 +116,7 @@ fn a_folder_of_format_1_opens() {
     assert_eq!(open(folder.path()).expect("it opens").contents, contents(&state, b"snapshot 2"));
 }
 
-/// Never write this fixture again either.
+/// Never regenerate this fixture either.
 #[test]
 fn members_of_format_1_open_and_count_only_with_their_data() {
     let fixtures = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/fixtures");

@@ -15,22 +15,23 @@ use super::tail::Tail;
 
 /// The next data file has this name until it is complete.
 pub(super) const NEW_FILE: &str = "raftlab.data.new";
-/// One MiB. These zeros are really written, so a later save changes no metadata of the file system.
+/// One MiB of spare blocks. Their zeros are really written, so a later save changes no file system
+/// metadata.
 pub(super) const SPARE_BLOCKS: usize = 2048;
 
 /// The work of a disk since its server started.
 #[derive(Clone, Copy, Debug, Default, Serialize, Deserialize)]
 pub(crate) struct DiskStatistics {
-    /// How often it has written a save, and waited for the disk.
+    /// The number of writes, each followed by a sync.
     syncs: u64,
-    /// The time of these writes.
+    /// The total time of these writes.
     save_micros: u64,
-    /// The part of that time in which the system wrote, and waited for the disk.
+    /// The part of that time spent in the operating system's write and sync calls.
     write_micros: u64,
     written_bytes: u64,
 }
 
-/// A data folder that takes saves.
+/// A data folder that is open for saves.
 #[derive(Debug)]
 pub(crate) struct Disk {
     folder: Folder,
@@ -48,14 +49,17 @@ struct DataFile {
 }
 
 impl Disk {
-    /// Writes a new file with the folder's contents. This removes the rest of an interrupted save.
-    /// It also makes the last save durable: a killed process may have left it only in the cache.
+    /// Rewrites the data file with the folder's contents, which removes the remains of an
+    /// interrupted save. It also makes the last save durable: a killed process may have left it
+    /// only in the page cache.
     pub(crate) fn new(folder: Folder) -> Result<Self, DiskError> {
-        // The ID of a new folder comes first. An ID that is left must never get an empty data file.
+        // Write the ID of a new folder first. Otherwise a crash could leave an old ID next to a
+        // new, empty data file.
         MembersFile::new(&folder.path).write(&folder.members)?;
         let create = || {
             let (file, _) = DataFile::create(&folder)?;
-            // The folder itself may be new. Its parent need not be readable, so this may fail.
+            // The folder itself may be new, so sync its parent. That may fail, because the parent
+            // need not be readable.
             let _ = sync_folder(&folder.path.join(".."));
             Ok(file)
         };
@@ -84,7 +88,8 @@ impl Disk {
         Ok(())
     }
 
-    /// Adds the save to the file, or replaces a full file. Returns the time that the system took.
+    /// Appends the save to the file, or replaces the file if it is full. Returns the time spent in
+    /// system calls.
     fn write(&mut self, save: &Save<'_>) -> io::Result<Duration> {
         let blocks = save.encode(self.file.last_save + 1, self.file.used_blocks);
         let used_blocks = self.file.used_blocks + blocks.len() / BLOCK_BYTES;
@@ -105,7 +110,7 @@ impl Disk {
 }
 
 impl DataFile {
-    /// Replaces the folder's file atomically. Also returns the time that the system took.
+    /// Replaces the folder's file atomically. Also returns the time spent in system calls.
     fn create(folder: &Folder) -> io::Result<(Self, Duration)> {
         let (bytes, used_blocks) = format::new_file(folder.owner, &folder.contents, SPARE_BLOCKS);
         let began = Instant::now();
@@ -132,7 +137,8 @@ mod tests {
     use super::*;
     use crate::disk::{Addresses, Owner};
 
-    /// A killed process leaves its writes in the system's cache, so no other test would miss the wait.
+    /// A killed process leaves its writes in the page cache, so no other test would notice a
+    /// missing sync.
     #[test]
     fn a_save_fails_if_the_disk_does_not_confirm_it() {
         let folder = tempfile::tempdir().expect("a folder");

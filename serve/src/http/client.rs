@@ -38,7 +38,7 @@ impl Client {
         self.send_with_conditions(method, path, &HeaderMap::new(), body).await
     }
 
-    /// The same, with the preconditions among the `headers` of another request.
+    /// Like `send`, but also copies the preconditions from the `headers` of another request.
     pub(crate) async fn send_with_conditions(
         &mut self,
         method: Method,

@@ -8,7 +8,7 @@ use hyper::{HeaderMap, StatusCode};
 
 use super::messages::Refusal;
 
-/// The state of its key in which a write may happen.
+/// The condition on a key under which a write may happen.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Condition {
     Always,
@@ -29,7 +29,8 @@ pub(crate) fn of_write(headers: &HeaderMap) -> Result<Condition, Refusal> {
     Ok(if headers.contains_key(IF_MATCH) { Condition::KeyExists } else { Condition::Always })
 }
 
-/// For the path behind a button of the page. It has no representation, so even `*` does not match.
+/// Checks the preconditions of a request from one of the page's buttons. Its path has no
+/// representation, so even `If-Match: *` does not match.
 pub(crate) fn check_action(headers: &HeaderMap) -> Result<(), Refusal> {
     if headers.contains_key(IF_MATCH) {
         return Err(failed("this path has no value that `If-Match` could match"));
@@ -42,7 +43,8 @@ pub(crate) fn missing_key() -> Refusal {
     failed("`If-Match: *` needs a key with a value, and this one is missing or empty")
 }
 
-/// A proxy may have joined `*` and other lines into one list. Inside quotes, it is part of a tag.
+/// Whether the header has a `*` outside quotes. A proxy may have joined `*` and other lines into
+/// one list. Inside quotes, `*` is part of a tag.
 fn has_wildcard(value: &HeaderValue) -> bool {
     value.as_bytes().split(|byte| *byte == b'"').step_by(2).any(|unquoted| unquoted.contains(&b'*'))
 }

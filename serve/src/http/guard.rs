@@ -1,8 +1,8 @@
 //! Refuses the requests that a browser sends for another web site.
 //!
-//! A browser names the site in `Origin`, with every request that can change something. A site can
-//! also point its own name at this machine (DNS rebinding). Then `Host` has that name, and a read
-//! has no `Origin`.
+//! A browser names the site in `Origin` with every request that can change something. A site can
+//! also point its own name at this machine (DNS rebinding). Such a read has no `Origin`, but `Host`
+//! has the site's name, so the guard checks both headers.
 
 use std::net::IpAddr;
 use std::process::Command;
@@ -16,12 +16,13 @@ use super::messages::Refusal;
 pub(super) struct Guard {
     /// The names of this machine that the user or the system has given.
     names: Vec<String>,
-    /// On other addresses, clients may also use a name that only the local network has.
+    /// Whether the listener is on loopback. If not, clients may also use a name that only the local
+    /// network has.
     is_loopback: bool,
 }
 
 impl Guard {
-    /// For a listener at `address`. `names` come from the command line.
+    /// Creates the guard for a listener at `address`. `names` come from the command line.
     pub(super) fn new(address: IpAddr, names: Vec<String>) -> Self {
         Self::on_machine(address, names, full_host_name)
     }
@@ -64,14 +65,15 @@ impl Guard {
     }
 }
 
-/// Such as `a.example.org`. Without unsafe code, only a program can ask the system.
+/// The machine's full name, such as `a.example.org`. This runs `hostname`, because asking the
+/// system directly needs unsafe code.
 fn full_host_name() -> Option<String> {
     let output = Command::new("hostname").arg("-f").output().ok()?;
     let name = String::from_utf8(output.stdout).ok()?;
     output.status.success().then(|| name.trim().to_owned())
 }
 
-/// No web site can register such a name.
+/// Whether `name` exists only on a local network, so that no web site can register it.
 fn is_local_name(name: &str) -> bool {
     !name.contains('.') || name.ends_with(".local")
 }

@@ -20,7 +20,8 @@ use crate::error::Error;
 use crate::limits::{HEAD_BYTES_MAX, HTTP_CONNECTIONS_MAX, HTTP_READ_TIMEOUT};
 use crate::output::warn;
 
-/// How many connections above the limit get a refusal at the same time. Further ones are closed.
+/// How many connections above the limit can be sent a refusal at the same time. Further ones are
+/// just closed.
 const REFUSALS_MAX: usize = 64;
 
 /// A runtime that uses only the calling thread.

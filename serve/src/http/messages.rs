@@ -14,7 +14,7 @@ const DISCARDED_BYTES_MAX: usize = 16 << 20;
 pub(crate) type Request = hyper::Request<Incoming>;
 pub(crate) type Response = hyper::Response<Full<Bytes>>;
 
-/// An answer other than success, with a sentence for the user.
+/// An error response, with an explanation for the user.
 #[derive(Debug)]
 pub(crate) struct Refusal {
     status: StatusCode,
@@ -42,8 +42,8 @@ impl Refusal {
     }
 }
 
-/// The headers keep a browser from running a value as a page, and from showing the page in a frame
-/// of another site.
+/// Builds a response. Its headers keep a browser from running a stored value as a page, and from
+/// showing the page in a frame of another site.
 pub(crate) fn response(status: StatusCode, kind: &'static str, body: impl Into<Bytes>) -> Response {
     let mut response = Response::new(Full::new(body.into()));
     *response.status_mut() = status;
@@ -67,9 +67,9 @@ pub(crate) fn json(value: &impl Serialize) -> Response {
     response(StatusCode::OK, "application/json", json + "\n")
 }
 
-/// The body of a request, which must be a value: UTF-8, and not too long.
+/// Reads the body of a request, which must be a valid value: UTF-8, and not too long.
 pub(crate) async fn read_text(headers: &HeaderMap, mut body: Incoming) -> Result<String, Refusal> {
-    // A sender with `Expect` waits for this answer before it sends the body.
+    // A client that sends `Expect` waits before it sends the body, so it can be refused at once.
     let waits = headers.contains_key(header::EXPECT);
     let bytes_max = if waits { VALUE_BYTES_MAX } else { DISCARDED_BYTES_MAX };
     if (bytes_max as u64) < body.size_hint().lower() {
@@ -77,7 +77,8 @@ pub(crate) async fn read_text(headers: &HeaderMap, mut body: Incoming) -> Result
     }
     let mut bytes = Vec::new();
     let mut byte_count = 0;
-    // A long body is read to its end too. Otherwise its sender may get a reset, and not the refusal.
+    // Read even an oversized body to its end. Otherwise its sender may get a TCP reset instead of
+    // the refusal.
     let read = async {
         while let Some(frame) = body.frame().await {
             let data = frame?.into_data().unwrap_or_default();

@@ -1,5 +1,5 @@
-//! Refuses the headers that change the meaning of a body, and that this program does not obey.
-//! To ignore one would write a wrong value. RFC 9110, §14.4, §14.5, §15.5.16.
+//! Refuses the headers that change the meaning of a body, and that this program does not support.
+//! Ignoring such a header would write a wrong value. RFC 9110, §14.4, §14.5, §15.5.16.
 
 use hyper::header::{CONTENT_ENCODING, CONTENT_RANGE, HeaderName, HeaderValue};
 use hyper::{HeaderMap, Method, StatusCode};

@@ -1,4 +1,4 @@
-//! A few words for a command, without knowing its type.
+//! Describes a command briefly, without knowing its type.
 
 use lab_messages::{Command, in_brief};
 use labgob::Value;
@@ -6,7 +6,8 @@ use labgob::Value;
 const CHARS_MAX: usize = 40;
 const DEPTH_MAX: usize = 8;
 
-/// The names of its variants and its strings, such as `Put x 1`. Its numbers are mostly IDs.
+/// Describes a command by its variant names and its strings, such as `Put x 1`. Numbers are left
+/// out, because they are mostly IDs.
 pub(super) fn describe(command: Command<'_>) -> String {
     if command.is_blank() {
         return "blank".to_owned();
@@ -35,7 +36,7 @@ fn collect_words(value: Value<'_>, depth: usize, words: &mut Vec<String>) {
     }
 }
 
-/// The beginning of a long text. Unlike `lab_messages::cut`, it does not need a copy of the whole.
+/// Truncates a long text. Unlike `lab_messages::cut`, it does not need a copy of the whole text.
 pub(crate) fn shortened(text: &str) -> String {
     match text.char_indices().nth(CHARS_MAX) {
         Some((end, _)) => format!("{}...", &text[..end]),

@@ -1,8 +1,8 @@
-//! The end of a server's log, as its messages show it.
+//! Reconstructs the end of a server's log from its messages.
 //!
 //! A leader has the entries that it sends, whether or not they arrive. A follower has those that it
-//! accepts, and has dropped those that conflict with them (Figure 2). Each message has a thread of its
-//! own, so they come here in any order.
+//! accepts, and has dropped those that conflict with them (Figure 2). Each message has a thread of
+//! its own, so messages are recorded in any order.
 
 use std::collections::BTreeMap;
 
@@ -18,20 +18,22 @@ const WINDOW: u64 = 16;
 pub(crate) struct Log {
     entries: BTreeMap<u64, Entry>,
     overwritten: Option<Overwritten>,
-    /// `None` until a message shows it.
+    /// The commit index, or `None` until a message reveals it.
     commit_index: Option<u64>,
     snapshot: Option<Snapshot>,
     /// The term for which the server has asked for votes, until it knows that term's leader.
     candidate_term: Option<u64>,
-    /// The latest term in which it has sent or accepted entries.
+    /// The latest term in which the server has sent or accepted entries.
     leader_term: u64,
-    /// The last entry that it has sent as a leader, and still has. It may have committed that.
+    /// The last entry that the server has sent as a leader, and still has. It may have committed up
+    /// to there.
     sent_index: Option<u64>,
-    /// The highest index that a leader has called committed in a request to it.
+    /// The highest index that a leader's request to this server has declared committed.
     told_index: Option<u64>,
 }
 
-/// The first of the entries that the server has dropped last, because a later leader had others.
+/// The entries that the server most recently dropped because they conflicted with a later leader's:
+/// the first one, and how many followed it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 struct Overwritten {
     index: u64,
@@ -42,19 +44,20 @@ struct Overwritten {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 struct Entry {
     term: u64,
-    /// `None` if messages have only named the entry.
+    /// The command's description. `None` if messages have only given the entry's index and term.
     command: Option<String>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 struct Snapshot {
     bytes: usize,
-    /// A service tells only its Raft what a snapshot covers. It cannot be more than this.
+    /// An upper bound on the last index that the snapshot covers. The service tells only its Raft
+    /// the exact index.
     index_max: Option<u64>,
 }
 
 impl Log {
-    /// The server sends this request.
+    /// Records a request that the server sends.
     pub(super) fn sends(&mut self, request: &Request<'_>) {
         match request {
             Request::Vote { term, last } if self.leader_term < *term => {
@@ -70,7 +73,7 @@ impl Log {
         }
     }
 
-    /// The server is about to handle this request.
+    /// Records a request that the server is about to handle.
     pub(super) fn receives(&mut self, request: &Request<'_>) {
         let (term, committed) = match request {
             Request::Append(args) => (args.term, args.leader_commit.min(last_index(args))),
@@ -105,12 +108,12 @@ impl Log {
         }
     }
 
-    /// The server has saved a new snapshot of this size.
+    /// Records that the server has saved a new snapshot of this size.
     pub(super) fn saves_snapshot(&mut self, bytes: usize) {
         self.snapshot = (0 < bytes).then_some(Snapshot { bytes, index_max: self.applied_max() });
     }
 
-    /// The server starts again, with a snapshot of this size.
+    /// Records a restart of the server, with a snapshot of this size.
     pub(super) fn restarts(&mut self, snapshot_bytes: usize) {
         self.commit_index = None;
         self.candidate_term = None;
@@ -121,17 +124,19 @@ impl Log {
         }
     }
 
-    /// This view may be a second old. Only committed entries cannot have changed since.
+    /// Drops the uncommitted entries. This view may be a second old, and only committed entries
+    /// cannot have changed since.
     pub(crate) fn keep_only_committed(&mut self) {
         self.entries.retain(|index, _| Some(*index) <= self.commit_index);
     }
 
-    /// The server cannot have applied more than this.
+    /// An upper bound on the last index that the server has applied.
     fn applied_max(&self) -> Option<u64> {
         self.sent_index.max(self.told_index)
     }
 
-    /// The entries from `index` on are wrong. So they were never committed, and are in no snapshot.
+    /// Drops the entries from `index` on, which conflict with a leader's. They were never
+    /// committed, so they are in no snapshot.
     fn drop_from(&mut self, index: u64) {
         let mut dropped = self.entries.split_off(&index);
         let last = dropped.last_key_value().map_or(index, |(last, _)| *last);

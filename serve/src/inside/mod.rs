@@ -1,7 +1,7 @@
-//! The inside of one server, as the page shows it. Only a cluster with a page keeps this.
+//! The internals of one server, as the page shows them. Only a cluster with a page records them.
 //!
 //! * `log` reads the server's log from its messages, as the battery does, so any Raft works
-//! * `command` finds words for an entry
+//! * `command` describes the command of an entry
 //! * `operations` follows the clerks
 //! * `recorder` collects these, and the values of `watch!`
 

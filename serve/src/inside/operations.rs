@@ -1,4 +1,4 @@
-//! The operations of a server's clerks. A clerk goes on trying after its client has given up.
+//! The operations of a server's clerks. A clerk keeps retrying after its HTTP client has given up.
 
 use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
@@ -12,7 +12,7 @@ const ENDED_MAX: usize = 16;
 pub(super) struct Operations {
     count: u64,
     under_way: BTreeMap<u64, (String, Instant)>,
-    /// In the order of their ends.
+    /// The finished operations, in the order in which they finished.
     ended: Vec<OperationView>,
 }
 
@@ -20,9 +20,9 @@ pub(super) struct Operations {
 pub(super) struct OperationView {
     number: u64,
     words: String,
-    /// From its beginning to its end, or until now.
+    /// The duration of the operation, so far if it is still in flight.
     millis: u64,
-    /// `None` while it is under way.
+    /// The result, or `None` while the operation is in flight.
     result: Option<String>,
 }
 
@@ -33,7 +33,7 @@ impl OperationView {
 }
 
 impl Operations {
-    /// Returns the number of the new operation.
+    /// Records the start of an operation, and returns its number.
     pub(super) fn begin(&mut self, text: String) -> u64 {
         self.count += 1;
         self.under_way.insert(self.count, (text, Instant::now()));

@@ -1,4 +1,4 @@
-//! Collects the inside of a server from all its threads.
+//! Collects a server's log, operations and watched variables from all its threads.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -46,7 +46,7 @@ impl Recorder {
         self.log.lock().sends(&request);
     }
 
-    /// Sees a request before `handle` does, and then its reply.
+    /// Runs `handle`, and records the request before it and the reply after it.
     pub(crate) fn handles<E>(
         &self,
         method: &str,
@@ -62,7 +62,8 @@ impl Recorder {
         self.log.lock().saves_snapshot(bytes);
     }
 
-    /// Shows an operation while `operate` runs. That returns the value of a read.
+    /// Runs `operate`, and shows it as an operation in flight meanwhile. `operate` returns the
+    /// value of a read.
     pub(crate) fn operates(
         &self,
         text: String,

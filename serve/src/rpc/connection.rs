@@ -1,8 +1,9 @@
 //! Frames over TCP, with receipts for large ones.
 //!
-//! The system takes megabytes at once, long before a slow link has carried them. They would delay the
-//! heartbeats on that link, and the wait for the reply would end too early. So the receiver answers
-//! each piece of a frame with one byte, and the sender stays only a few pieces ahead.
+//! The kernel buffers megabytes at once, long before a slow link has carried them. They would delay
+//! the heartbeats on that link, and the reply's timeout would expire too early. So the receiver
+//! acknowledges each piece of a frame with one byte, a *receipt*, and the sender stays only a few
+//! pieces ahead.
 
 use std::io::{self, BufReader, Read, Write};
 use std::net::{TcpStream, ToSocketAddrs};
@@ -20,14 +21,16 @@ const WINDOW_PIECES: usize = 4;
 pub(super) struct Connection(BufReader<TcpStream>);
 
 impl Connection {
-    /// `None` if nobody accepts a connection there. An error if the address cannot be found.
+    /// Connects to `address`. Returns `None` if nothing accepts the connection, and an error if the
+    /// address cannot be resolved.
     pub(super) fn open(address: &Address) -> io::Result<Option<Self>> {
         let mut addresses = address.to_string().to_socket_addrs()?;
         let stream = addresses.find_map(|it| TcpStream::connect_timeout(&it, CONNECT_TIMEOUT).ok());
         Ok(stream.and_then(|stream| Self::new(stream, CONNECT_TIMEOUT).ok()))
     }
 
-    /// It sends at once, and waits at most `read_timeout` for its next bytes.
+    /// Wraps `stream`. The connection sends without delay, and waits at most `read_timeout` for the
+    /// next bytes.
     pub(super) fn new(stream: TcpStream, read_timeout: Duration) -> io::Result<Self> {
         stream.set_nodelay(true)?;
         stream.set_write_timeout(Some(CALL_TIMEOUT))?;
@@ -39,7 +42,7 @@ impl Connection {
         self.0.get_ref().set_read_timeout(Some(timeout))
     }
 
-    /// Sends the frame that `write` writes. Returns when at most its last piece is under way.
+    /// Sends the frame that `write` writes. Returns when at most its last piece is still in flight.
     pub(super) fn send(
         &mut self,
         write: impl FnOnce(&mut dyn Write) -> Result<(), FrameError>,
@@ -122,7 +125,7 @@ mod tests {
                 far.send(|to| frame::write(to, &[&body])).expect("an echo");
             }
         });
-        // With its head, the third has exactly one piece.
+        // With its 8-byte header, the third frame is exactly one piece.
         for bytes in [0, PIECE_BYTES - 9, PIECE_BYTES - 8, PIECE_BYTES, 40 * PIECE_BYTES + 1, 1] {
             let body = Vec::from_iter((0..=250).cycle().take(bytes));
             near.send(|to| frame::write(to, &[&body])).expect("a frame");

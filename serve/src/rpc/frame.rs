@@ -6,7 +6,7 @@ use crate::limits::FRAME_BYTES_MAX;
 
 #[derive(Debug, thiserror::Error)]
 pub(super) enum FrameError {
-    /// The connection has ended or is silent. That is ordinary.
+    /// The connection has closed or timed out, which is normal.
     #[error(transparent)]
     Io(#[from] io::Error),
     #[error("a frame has {bytes} bytes, and the limit is {bytes_max}")]
@@ -31,7 +31,7 @@ pub(super) fn write(mut stream: impl Write, parts: &[&[u8]]) -> Result<(), Frame
     Ok(stream.write_all(&frame)?)
 }
 
-/// Reads the body of one frame. It takes memory only for bytes that have arrived.
+/// Reads the body of one frame. It allocates only for bytes that have arrived.
 pub(super) fn read(mut stream: impl Read, bytes_max: usize) -> Result<Vec<u8>, FrameError> {
     let mut number = || {
         let mut bytes = [0; 4];

@@ -1,4 +1,4 @@
-//! The listener passes each request to a handler.
+//! The `Handler` trait, to which the listener passes each request.
 
 use labrpc::{DispatchError, Service};
 

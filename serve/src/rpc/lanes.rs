@@ -1,8 +1,9 @@
-//! Bounds the bytes that are under way to one peer.
+//! Bounds the bytes in flight to one peer.
 //!
-//! Raft sends its snapshot again after each refused heartbeat (rule N6). On a slow link, the copies
-//! would share the link, and none would arrive. So a request without room is lost, as on any network.
-//! Each method has a lane of its own, so that a snapshot holds up neither entries nor clerks.
+//! Raft sends its snapshot again after each rejected heartbeat (rule N6). On a slow link, the
+//! copies would share the link, and none would arrive. So a request that finds no room is dropped,
+//! as on any network. Each method has its own budget, or *lane*, so that a snapshot holds up
+//! neither entries nor clerks.
 
 use std::collections::HashMap;
 use std::time::Instant;
@@ -20,13 +21,13 @@ pub(super) struct Lanes {
 
 #[derive(Debug)]
 struct Lane {
-    /// Those of the requests that wait for their reply.
+    /// The total size of the requests that wait for their reply.
     bytes: usize,
     /// When a request last entered or left.
     moved_at: Instant,
 }
 
-/// The room of one request, until this is dropped.
+/// A request's share of its lane. Dropping it frees that share.
 #[derive(Debug)]
 pub(super) struct Room<'a> {
     lanes: &'a Lanes,
@@ -35,8 +36,9 @@ pub(super) struct Room<'a> {
 }
 
 impl Lanes {
-    /// Finds room for a request. It waits only for a lane that has just moved: behind a slow
-    /// transfer, waiting copies would fill the memory, and be outdated when their turn comes.
+    /// Reserves room for a request, or returns `None`. It waits only if the lane has just moved:
+    /// behind a slow transfer, waiting copies would fill the memory, and be outdated when their
+    /// turn comes.
     pub(super) fn enter(&self, method: MethodName, bytes: usize) -> Option<Room<'_>> {
         if bytes <= SMALL_REQUEST_BYTES {
             return Some(Room { lanes: self, method, bytes: 0 });

@@ -15,7 +15,7 @@ use super::network::Network;
 use crate::limits::{CALL_TIMEOUT, FRAME_BYTES_MAX, RPC_CONNECTIONS_MAX, RPC_IDLE_TIMEOUT};
 use crate::output::warn;
 
-/// Why a connection ends. None of these ends the server.
+/// Why the server closes a connection. None of these stops the server.
 #[derive(Debug, thiserror::Error)]
 enum Refusal {
     #[error("this server has {RPC_CONNECTIONS_MAX} connections, and that is the limit")]
@@ -77,7 +77,8 @@ fn refuse(connection: &mut Connection, from: SocketAddr, refusal: &Refusal) {
     let _ = connection.send(|to| message::write_refusal(to, &why));
 }
 
-/// Returns `Ok` if this server is cut off from the caller, or if that has no requests.
+/// Answers the requests of one connection. Returns `Ok` if this server is cut off from the caller,
+/// or if the caller only asked for the folder's ID.
 fn answer_connection(
     connection: &mut Connection,
     handler: &impl Handler,

@@ -10,14 +10,14 @@ use crate::output::alert;
 
 pub(crate) struct Membership {
     me: u8,
-    /// Those of `--peers`.
+    /// The addresses in `--peers`.
     pub(super) addresses: Vec<Address>,
     members: Mutex<Members>,
-    /// Returns when the disk has the members.
+    /// Stores the members, and returns once they are on the disk.
     keep: Box<dyn Fn(&Members) + Send + Sync>,
 }
 
-/// Why a caller is no member. Both servers print the text, so it names them by their numbers.
+/// Why a caller is not a member. Both servers print the text, so it names them by their numbers.
 #[derive(Debug, thiserror::Error)]
 pub(super) enum Stranger {
     #[error(
@@ -54,8 +54,8 @@ impl Membership {
         self.members.lock().clone()
     }
 
-    /// Admits server `caller`, which knows `theirs`. An unknown folder must be the one that answers
-    /// at this server's own address for `caller`.
+    /// Admits server `caller`, which knows the members `theirs`. If its folder is unknown, this
+    /// server calls back its address in `--peers`, and that folder must answer.
     pub(super) fn admit(&self, caller: u8, theirs: &Members) -> Result<(), Stranger> {
         let me = self.me;
         let ours = self.members();
@@ -108,7 +108,7 @@ impl Membership {
     }
 }
 
-/// The folder of the server that listens there.
+/// Asks the server at `address` for the ID of its folder.
 fn folder_at(address: &Address) -> Option<FolderId> {
     let mut connection = Connection::open(address).ok()??;
     connection.send(|to| Opening::Question.write(to)).ok()?;

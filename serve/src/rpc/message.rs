@@ -8,7 +8,7 @@ use serde::{Deserialize, Serialize};
 use super::frame::{self, FrameError};
 use crate::members::Members;
 
-/// The number in these is the version of the protocol.
+/// The prefixes of a connection's first frame. The number in them is the version of the protocol.
 const GREETING: &[u8] = b"raftlab rpc 2\n";
 const QUESTION: &[u8] = b"raftlab rpc 2?";
 const ANY_VERSION: &[u8] = b"raftlab rpc ";
@@ -19,14 +19,15 @@ const REFUSAL: u8 = 1;
 /// The first frame of a connection.
 #[derive(Debug, PartialEq, Eq)]
 pub(super) enum Opening {
-    /// Its reply has the members that the server knows. Requests follow.
+    /// Starts a connection for requests. The reply has the members that the server knows.
     Greeting(Greeting),
     /// Asks only for the ID of the server's folder.
     Question,
     OtherVersion,
 }
 
-/// Says who calls whom. So a server notices a peer whose `--peers` has another order or length.
+/// Names the caller and the called server, so that a server notices a peer whose `--peers` has
+/// another order or length.
 #[derive(Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub(super) struct Greeting {
     pub(super) from: u8,
@@ -62,7 +63,7 @@ pub(super) fn to_json(value: &impl Serialize) -> Vec<u8> {
     serde_json::to_vec(value).expect("numbers and lists are JSON")
 }
 
-/// `Service.method`, a newline, and the arguments.
+/// A request. It is encoded as `Service.method`, a newline, and the arguments.
 #[derive(Debug, PartialEq, Eq)]
 pub(crate) struct Request<'a> {
     pub(crate) service: &'a str,

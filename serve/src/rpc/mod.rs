@@ -1,12 +1,12 @@
 //! The calls between servers, over TCP.
 //!
-//! A connection carries one call at a time, and is used again afterwards. So a slow handler delays
-//! no other call, and calls have no order, as in the simulated network.
+//! A connection carries one call at a time, and is reused afterwards. So a slow handler delays no
+//! other call, and calls are unordered, as in the simulated network.
 //!
 //! * `peer` is the caller's side, and `listener` passes requests to a `handler`
 //! * `membership` keeps out the servers of other clusters
-//! * `lanes` bounds the bytes under way
-//! * `message` says what they send, and `frame` and `connection` how
+//! * `lanes` bounds the bytes in flight
+//! * `message` defines the protocol's messages, and `frame` and `connection` transmit them
 
 mod connection;
 mod frame;

@@ -10,7 +10,7 @@ pub(crate) struct Network {
     pub(super) me: u8,
     pub(super) membership: Membership,
     is_cut_off: AtomicBool,
-    /// The servers on the other sides of a split.
+    /// The servers on the other sides of a partition.
     apart: Mutex<Vec<u8>>,
 }
 
@@ -33,7 +33,8 @@ impl Network {
         *self.apart.lock() = servers;
     }
 
-    /// A server that is cut off still hears its own clerks, like a client on its side of a partition.
+    /// Whether messages pass between this server and `server`. A server that is cut off still hears
+    /// its own clerks, which act like clients on its side of a partition.
     pub(super) fn reaches(&self, server: u8) -> bool {
         server == self.me || !self.is_cut_off.load(SeqCst) && !self.apart.lock().contains(&server)
     }

@@ -19,21 +19,22 @@ use crate::limits::{CALL_TIMEOUT, CALLS_MAX, CONNECT_TIMEOUT, FRAME_BYTES_MAX, R
 use crate::output::warn;
 
 /// A failed call takes at least this long. Failures take time in the simulated network too, so
-/// correct code may try again without a pause, and would use up a core here.
+/// correct code may retry without a pause, and would otherwise use up a core here.
 const FAILURE_PAUSE: Duration = Duration::from_millis(20);
 
-/// The way to one server.
+/// The transport to one server.
 pub(crate) struct Peer {
     number: u8,
     address: Address,
     network: Arc<Network>,
-    /// The connections without a call, each with the end of its last one. The newest is last.
+    /// The idle connections, each with the time when its last call ended. The newest is last.
     idle: Mutex<Vec<(Connection, Instant)>>,
     calls: Semaphore,
     lanes: Lanes,
-    /// The last attempt to connect got no answer in time, as from a machine without power.
+    /// Whether the last attempt to connect timed out, as with a machine that has no power.
     is_silent: AtomicBool,
-    /// The one call that tries to connect to a silent peer has this. The others fail at once.
+    /// The permit for the one call that may try to connect to a silent peer. The other calls fail
+    /// at once.
     probe: Semaphore,
 }
 
@@ -113,7 +114,8 @@ impl Peer {
         if self.network.reaches(self.number) { Ok(()) } else { Err(CallError::Lost) }
     }
 
-    /// The connection that was used last. Closes those that the peer is about to close.
+    /// Takes the most recently used idle connection. First closes those that the peer may be about
+    /// to close.
     fn take_idle(&self) -> Option<Connection> {
         let mut idle = self.idle.lock();
         let old_count = idle.partition_point(|(_, since)| RPC_IDLE_TIMEOUT / 2 < since.elapsed());

@@ -89,7 +89,7 @@ pub(super) fn listeners<const N: usize>() -> ([TcpListener; N], Vec<Address>) {
     (listeners, addresses)
 }
 
-/// That of a server with a new folder.
+/// The network of a server with a new folder.
 pub(super) fn network(me: u8, addresses: &[Address]) -> Arc<Network> {
     let members = Members::new(me.into(), addresses.len());
     Arc::new(Network::new(me, Membership::new(me, addresses.to_vec(), members, |_| {})))

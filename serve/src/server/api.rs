@@ -27,7 +27,7 @@ pub(crate) struct Status {
 #[serde(rename_all = "lowercase")]
 pub(crate) enum Role {
     Leader,
-    /// Or a candidate: `labapi::State` does not tell them apart.
+    /// A follower or a candidate: `labapi::State` does not distinguish them.
     Follower,
 }
 
@@ -56,7 +56,7 @@ impl Api {
             Method::POST => Operation::Append(http::read_text(&head.headers, body).await?),
             _ => return Err(Refusal::other_method("GET, HEAD, PUT, POST")),
         };
-        // Caches add conditions to their reads, and the whole value is a harmless answer.
+        // Reads ignore conditions: caches add them, and the whole value is always a safe answer.
         if !head.method.is_safe() && conditions::of_write(&head.headers)? == Condition::KeyExists {
             return match self.service.write_if_present(key, operation).await {
                 Ok(true) => Ok(http::text(StatusCode::NO_CONTENT, "")),

@@ -1,7 +1,7 @@
-//! Follows the size of the data: it raises the limit for snapshots, and warns of too much data.
+//! Monitors the size of the data: raises the snapshot threshold, and warns of too much data.
 //!
-//! A snapshot has all data. With a fixed limit, each few writes would write all of it again. A service
-//! gets its limit only from `make`, so a higher limit needs a restart.
+//! A snapshot contains all data. With a fixed threshold, every few writes would write all of it
+//! again. A service gets its threshold only from `make`, so raising it needs a restart.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -11,15 +11,18 @@ use crate::limits::{DATA_BYTES_ADVISED, FRAME_BYTES_MAX};
 use crate::output::{alert, warn};
 
 const LIMIT_BYTES_MIN: usize = 64 << 10;
-/// Each save compares the whole log, so a longer one would make small writes slow.
+/// The largest threshold. Each save compares the whole log, so a longer log would make small writes
+/// slow.
 const LIMIT_BYTES_MAX: usize = 1 << 20;
-/// Between these two, the limit is the size of the snapshot divided by this.
+/// Between the minimum and the maximum, the threshold is the size of the snapshot divided by this.
 const SNAPSHOT_PER_LIMIT: usize = 4;
-/// A restart costs an election, so the snapshot must have outgrown the limit by this factor.
+/// A restart costs an election, so it waits until the snapshot has grown enough for this many times
+/// the threshold.
 const STEP: usize = 4;
 const INTERVAL: Duration = Duration::from_millis(100);
 
-/// The limit of a server that starts with such a snapshot. `None` means no snapshots.
+/// The threshold of a server that starts with a snapshot of this size. `flag` is the value of
+/// `--snapshot-above`. `None` means no snapshots.
 pub(super) fn first_limit(flag: Option<usize>, snapshot_bytes: usize) -> Option<usize> {
     Some(flag.unwrap_or(fitting_limit(snapshot_bytes))).filter(|bytes| 0 < *bytes)
 }
@@ -32,7 +35,8 @@ fn is_outgrown(limit: usize, snapshot_bytes: usize) -> bool {
     limit < LIMIT_BYTES_MAX && STEP * limit <= snapshot_bytes / SNAPSHOT_PER_LIMIT
 }
 
-/// Never returns. `growing_limit` is the server's limit, unless the user has chosen one.
+/// Monitors `server` forever. `growing_limit` is its current threshold, or `None` if the user has
+/// set a fixed one.
 pub(super) fn follow(server: &Server, mut growing_limit: Option<usize>) {
     loop {
         let persister = Arc::clone(&server.current().persister);

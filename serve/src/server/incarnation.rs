@@ -1,4 +1,4 @@
-//! The students' server on a machine of labrt. It can crash and restart while its process goes on.
+//! The students' server on a labrt `Machine`. It can crash and restart within one process.
 
 use std::sync::Arc;
 
@@ -18,7 +18,7 @@ pub(super) struct Server(Mutex<Arc<Incarnation>>);
 /// The server from one start to the next.
 pub(super) struct Incarnation {
     machine: Machine,
-    /// `None` only while this is dropped.
+    /// The students' server and its RPC services. `None` only while this is being dropped.
     code: Option<(KvServer, Vec<Service>)>,
     pub(super) persister: Arc<Persister>,
     surroundings: Arc<Surroundings>,
@@ -47,7 +47,8 @@ impl Server {
         *current = Incarnation::start(&current.surroundings, persister, Some(snapshot_above));
     }
 
-    /// Asks the server on one of its own threads. After a restart meanwhile, it asks again.
+    /// Calls the server's `state` on one of its own threads. If the server restarts meanwhile, this
+    /// asks again.
     pub(super) fn state(&self) -> State {
         loop {
             let current = self.current();
@@ -97,7 +98,8 @@ impl Handler for Incarnation {
 
 impl Drop for Incarnation {
     fn drop(&mut self) {
-        // The students' destructors must not run on a living thread: they may wait for dead ones.
+        // The students' destructors must not run on a live thread: they may wait for threads that
+        // the crash has ended.
         if self.machine.is_crashed() {
             self.machine.discard(self.code.take());
         }

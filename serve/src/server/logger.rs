@@ -27,7 +27,7 @@ impl Log for Logger {
     fn log(&self, record: &Record<'_>) {
         let seconds = self.began.elapsed().as_secs_f64();
         let level = record.level();
-        // Formatted first: an argument may take a lock whose holder is about to print.
+        // Format before locking stderr: an argument may take a lock whose holder is about to print.
         complain(format!("{seconds:>7.3} s {level:5} {}: {}", record.target(), record.args()));
     }
 

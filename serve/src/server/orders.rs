@@ -1,4 +1,5 @@
-//! The orders that `cluster` gives a server on its stdin, one a line. No port takes them.
+//! The orders that `cluster` sends to a server's stdin, one per line. They cannot be sent over the
+//! network.
 
 use std::io;
 use std::sync::Arc;
@@ -8,11 +9,12 @@ use crate::rpc::Network;
 
 pub(crate) const CUT_OFF: &str = "cut off";
 pub(crate) const RECONNECT: &str = "reconnect";
-/// The numbers of the servers on the other sides of a split follow, each after a space.
+/// The order for a partition. The numbers of the servers on the other sides follow, each after a
+/// space.
 pub(crate) const APART: &str = "apart";
 
-/// Follows the orders on a thread. The process ends with its stdin, so it cannot outlive `cluster`,
-/// even if that is killed.
+/// Executes the orders on a thread. The process exits when its stdin closes, so it cannot outlive
+/// `cluster`, even if that is killed.
 pub(super) fn follow(network: Arc<Network>) -> Result<(), Error> {
     let thread = std::thread::Builder::new().name("orders".to_owned()).spawn(move || {
         for order in io::stdin().lines().map_while(Result::ok) {

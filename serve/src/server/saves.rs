@@ -1,8 +1,8 @@
 //! Group commit: a save returns at once, and many saves then share one wait for the disk.
 //!
-//! A save must only be durable before anybody can learn of it. So each request, reply and HTTP answer
-//! calls [`Saves::wait_for_disk`] before it leaves the process. To the others, a crash before that
-//! looks like a crash just before the save.
+//! A save need only be durable before another process can observe its effects. So each request,
+//! reply and HTTP response calls [`Saves::wait_for_disk`] before it leaves the process. From
+//! outside, a crash before that looks like a crash just before the save.
 
 use labapi::extensions::PrefixObserver;
 use labapi::{SaveChange, SaveObserver};
@@ -14,7 +14,8 @@ use crate::error::Error;
 
 /// Where saves become durable.
 pub(super) trait Storage: Send {
-    /// Returns when the disk has both values, or never. `None` keeps the snapshot.
+    /// Stores both values, and returns only once the disk has them. A `snapshot` of `None` keeps
+    /// the old one.
     fn store(&mut self, raft_state: &Tail, snapshot: Option<&[u8]>) -> DiskStatistics;
 }
 
@@ -28,10 +29,10 @@ impl Storage for Disk {
     }
 }
 
-/// The saves since the server started.
+/// Statistics of the saves since the server started.
 #[derive(Clone, Copy, Debug, Default, Serialize, Deserialize)]
 pub(super) struct Statistics {
-    /// Those that changed something.
+    /// The number of saves that changed something.
     saves: u64,
     #[serde(flatten)]
     disk: DiskStatistics,
@@ -43,16 +44,17 @@ pub(super) struct Saves {
 }
 
 struct State {
-    /// `None` while a thread writes to it.
+    /// The storage, or `None` while a thread has taken it to write.
     storage: Option<Box<dyn Storage>>,
-    /// The persister announces this just before each save that changes something.
+    /// The kind of the next save. The persister announces it just before each save that changes
+    /// something.
     change: Option<SaveChange>,
-    /// It also announces how much of the Raft state that save keeps.
+    /// How many leading bytes of the Raft state that save keeps. The persister announces this too.
     kept_bytes: usize,
     /// The values of the latest save, until a thread takes them to the disk.
     raft_state: Tail,
     new_snapshot: Option<Vec<u8>>,
-    /// The saves are numbered from 1. The disk has those up to this one.
+    /// The number of the last save that the disk has. Saves are numbered from 1.
     durable: u64,
     statistics: Statistics,
 }
@@ -72,7 +74,7 @@ impl Saves {
     }
 
     /// Returns when all earlier saves are on the disk. The first thread that waits writes them
-    /// itself, so a single client pays for no switch between threads.
+    /// itself, so a single client needs no thread switch.
     pub(super) fn wait_for_disk(&self) {
         let mut state = self.state.lock();
         let needed = state.statistics.saves;

@@ -39,9 +39,9 @@ impl Operation {
 /// Why a call of the students' code has no result.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Unanswered {
-    /// Earlier calls took all threads until the time was over. This one never began.
+    /// Earlier calls occupied all threads until the timeout, so this call never began.
     NotBegun,
-    /// It is still under way. A clerk cannot be stopped, so it goes on trying.
+    /// The call is still running. A clerk cannot be stopped, so it keeps retrying.
     TimedOut,
     /// Some thread has panicked, and the server is ending.
     Panicked,
@@ -51,7 +51,7 @@ pub(super) struct Service {
     server: Arc<Server>,
     pub(super) surroundings: Arc<Surroundings>,
     pub(super) timeout: Duration,
-    /// Clerks are used again, because the servers remember each clerk forever (rule K6).
+    /// Clerks are reused, because the servers remember each clerk forever (rule K6).
     idle_clerks: Mutex<Vec<Clerk>>,
     operations: Arc<Semaphore>,
     state_calls: Arc<Semaphore>,
@@ -137,8 +137,8 @@ impl Service {
         })
     }
 
-    /// Runs `call` on a lab thread, which has one of the `permits` until `call` returns. The result
-    /// waits for the disk, because it goes to a client.
+    /// Runs `call` on a labrt thread, which holds one of the `permits` until `call` returns. The
+    /// result is held back until all saves are on the disk, because it goes to a client.
     async fn on_lab_thread<T: Send + 'static>(
         &self,
         name: &str,

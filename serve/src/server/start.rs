@@ -33,8 +33,8 @@ struct Resources {
     saves: Arc<Saves>,
 }
 
-/// Returns only if the server cannot go on. It needs no orderly end, because nobody has learned of
-/// a save that is not durable.
+/// Runs the server, and returns only if it cannot continue. It needs no orderly shutdown, because
+/// no other process has observed a save that is not durable.
 pub(crate) fn run(args: ServeArgs) -> Result<(), Error> {
     logger::install();
     let resources = prepare(&args)?;
@@ -47,7 +47,7 @@ pub(crate) fn run(args: ServeArgs) -> Result<(), Error> {
     }
 }
 
-/// The frames of this crate in a backtrace are long, and tell a student nothing.
+/// Removes this crate's frames from a backtrace. They are long, and tell a student nothing.
 fn without_own_frames(report: &str) -> String {
     let (own_folder, _) = file!().split_once("src").unwrap_or_default();
     let own_place = format!(" at {own_folder}src/");
@@ -55,7 +55,8 @@ fn without_own_frames(report: &str) -> String {
     Vec::from_iter(report.trim_end().lines().filter(|line| !is_own(line))).join("\n")
 }
 
-/// Writes the data file last, so that a wrong command changes nothing.
+/// Opens the folder and the ports. It writes the data file last, so that a wrong command changes
+/// nothing.
 fn prepare(args: &ServeArgs) -> Result<Resources, Error> {
     let server_count = args.server_count()?;
     let owner = Owner {
@@ -100,7 +101,8 @@ fn join_network(args: &ServeArgs, folder: &Folder) -> Result<Arc<Network>, Error
     Ok(network)
 }
 
-/// The main function of the run. HTTP stays on this lab thread, so that it can start others.
+/// The main function of the labrt run. HTTP stays on this labrt thread, so that its handlers can
+/// spawn labrt threads.
 fn serve(args: &ServeArgs, resources: Resources) -> Result<(), Error> {
     let Resources { network, for_peers, for_clients, persister, saves } = resources;
     let peers = (0..)

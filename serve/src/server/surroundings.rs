@@ -12,10 +12,10 @@ use crate::rpc::{Request, Unanswered};
 
 pub(super) struct Surroundings {
     pub(super) me: u8,
-    /// The way to each server, this one included.
+    /// The transport to each server, including this one.
     pub(super) peers: Vec<Box<dyn Transport>>,
     pub(super) saves: Arc<Saves>,
-    /// Only if a page shows this server.
+    /// The recorder, if a page shows this server.
     pub(super) recorder: Option<Arc<Recorder>>,
 }
 
@@ -26,7 +26,7 @@ struct End {
 }
 
 impl Surroundings {
-    /// An end for each server.
+    /// A `ClientEnd` for each server.
     pub(super) fn ends(self: &Arc<Self>) -> Vec<ClientEnd> {
         let end = |to| ClientEnd::new(Arc::new(End { surroundings: Arc::clone(self), to }));
         (0..).take(self.peers.len()).map(end).collect()
@@ -46,8 +46,9 @@ impl Surroundings {
         }
     }
 
-    /// Waits until a message may leave for server `to`. One to this server itself tells nobody
-    /// anything: its clerk's answer waits in its turn.
+    /// Waits until all saves are on the disk, so that a message may go to server `to`. A message to
+    /// this server itself need not wait: it stays in the process, and the clerk's answer waits for
+    /// the disk later.
     fn hold_back(&self, to: u8) {
         if to != self.me {
             self.saves.wait_for_disk();

@@ -1,4 +1,5 @@
-//! The reference solution on disks that lose everything but their syncs when the power fails.
+//! Tests of the reference solution on simulated disks that lose all unsynced data when the power
+//! fails.
 //!
 //! The servers run in this process, and call each other directly. A seed chooses the crash point: just
 //! before or after a sync, a request, a reply or an answer to a client.
@@ -29,7 +30,8 @@ const SEEDS: std::ops::Range<u64> = 0..16;
 /// Only a broken program takes this long.
 const TIMEOUT: Duration = Duration::from_secs(60);
 
-/// The number of crash points that all servers together still pass.
+/// The number of crash points that the servers, taken together, may still pass before the power
+/// fails.
 struct Power(AtomicU32);
 
 impl Power {
@@ -37,7 +39,8 @@ impl Power {
         Arc::new(Self(AtomicU32::new(points)))
     }
 
-    /// A crash point. After a `false`, no step has an effect on a disk or on anybody else.
+    /// Passes a crash point, and returns whether the power is still on. After a `false`, no step
+    /// affects a disk or another party.
     fn lasts(&self) -> bool {
         self.0.fetch_update(SeqCst, SeqCst, |left| left.checked_sub(1)).is_ok()
     }
@@ -82,7 +85,7 @@ impl Transport for Wire {
 #[derive(Clone, Copy, PartialEq)]
 enum Saving {
     BeforeReplies,
-    /// Each save happens only at the next one, so its replies have left before it.
+    /// Each save is delayed until the next one, so replies leave before their save.
     Late,
 }
 
@@ -105,7 +108,7 @@ struct Site {
     saving: Saving,
 }
 
-/// A cluster between two failures of the power.
+/// A cluster between two power failures.
 struct Life {
     site: Site,
     power: Arc<Power>,
@@ -213,7 +216,8 @@ fn votes_twice(seed: u64, saving: Saving) -> bool {
     })
 }
 
-/// The seeds for which `is_harmed` is true. They run at once, because they mostly wait for elections.
+/// The seeds for which `is_harmed` is true. They run concurrently, because they mostly wait for
+/// elections.
 fn harmful_seeds(is_harmed: impl Fn(u64) -> bool + Sync) -> Vec<u64> {
     std::thread::scope(|scope| {
         let is_harmed = &is_harmed;

@@ -36,7 +36,7 @@ fn only_an_accepted_conflict_overwrites_entries() {
     assert_eq!((terms(&log.entries), log.commit_index), (vec![(1, 1), (2, 1), (3, 1)], Some(1)));
 
     handle(&mut log, &append(2, (1, 1), &[2], 2), 2, true);
-    log.sends(&append(1, (1, 1), &[1, 1], 1)); // Its thread is late.
+    log.sends(&append(1, (1, 1), &[1, 1], 1)); // This request comes from a delayed thread.
     assert_eq!((terms(&log.entries), log.commit_index), (vec![(1, 1), (2, 2)], Some(2)));
     let overwritten = log.overwritten.map(|it| (it.index, it.entry.term, it.later_count));
     assert_eq!(overwritten, Some((2, 1, 1)));
@@ -52,7 +52,7 @@ fn a_server_is_a_candidate_until_it_knows_the_leader() {
     handle(&mut log, &append(1, (0, 0), &[], 0), 2, false);
     assert_eq!(log.candidate_term, Some(2));
     log.sends(&append(2, (3, 1), &[], 1));
-    log.sends(&vote); // Its thread is late.
+    log.sends(&vote); // This request comes from a delayed thread.
     assert_eq!(log.candidate_term, None);
 }
 
