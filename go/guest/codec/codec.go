@@ -169,7 +169,7 @@ func (c *Codec) newPlan(t reflect.Type, path string, outer []*plan) *plan {
 		for i := range t.NumField() {
 			if f := t.Field(i); isSent(f) {
 				field := c.newPlan(f.Type, path+"."+f.Name, outer)
-				field.Field = c.Field(path+"."+f.Name)
+				field.Field = c.Field(path + "." + f.Name)
 				field.index = i
 				field.offset = f.Offset
 				if field.Codes != nil {

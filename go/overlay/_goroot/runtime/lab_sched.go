@@ -98,7 +98,7 @@ func LabStart(entry func()) {
 	gcBgMarkStartWorkers()
 	scavenger.parked = false
 	// Handlers are short goroutines, which would spend most of their time growing their stacks.
-	startingStackSize = 16<<10
+	startingStackSize = 16 << 10
 	debug.adaptivestackstart = 0
 	debug.gcshrinkstackoff = 1
 	// An endless recursion must reach Go's limit before wasmtime's, to get a traceback.
