@@ -61,7 +61,7 @@ impl Output {
     pub(crate) fn array_length(&mut self, length: usize) -> Result<(), EncodeError> {
         match length {
             0..16 => self.marker(Marker::FixArray(length as u8)),
-            _ => self.large_array_length(fitting(length)?),
+            _ => self.large_array_length(length_as_u32(length)?),
         }
         Ok(())
     }
@@ -70,7 +70,7 @@ impl Output {
     pub(crate) fn map_length(&mut self, length: usize) -> Result<(), EncodeError> {
         match length {
             0..16 => self.marker(Marker::FixMap(length as u8)),
-            _ => self.large_map_length(fitting(length)?),
+            _ => self.large_map_length(length_as_u32(length)?),
         }
         Ok(())
     }
@@ -79,7 +79,7 @@ impl Output {
     pub(crate) fn binary_length(&mut self, length: usize) -> Result<(), EncodeError> {
         match u8::try_from(length) {
             Ok(length) => self.bytes().extend_from_slice(&[Marker::Bin8.to_u8(), length]),
-            Err(_) => self.large_binary_length(fitting(length)?),
+            Err(_) => self.large_binary_length(length_as_u32(length)?),
         }
         Ok(())
     }
@@ -98,7 +98,7 @@ impl Output {
     }
 
     pub(crate) fn string(&mut self, text: &str) -> Result<(), EncodeError> {
-        self.large_string_length(fitting(text.len())?);
+        self.large_string_length(length_as_u32(text.len())?);
         self.bytes().extend_from_slice(text.as_bytes());
         Ok(())
     }
@@ -113,6 +113,6 @@ impl Output {
 
 /// Converts a length to the 32 bits that the format has for it.
 #[inline(always)]
-pub(crate) fn fitting(length: usize) -> Result<u32, EncodeError> {
+pub(crate) fn length_as_u32(length: usize) -> Result<u32, EncodeError> {
     u32::try_from(length).map_err(|_| EncodeError::new(EncodeErrorKind::TooLong(length)))
 }

@@ -11,7 +11,7 @@ use serde::ser::{self, Serializer};
 
 use crate::byte::{as_slice, byte_of, is_byte};
 use crate::encode_error::{EncodeError, EncodeErrorKind};
-use crate::output::{Output, fitting};
+use crate::output::{Output, length_as_u32};
 
 type Written = Result<(), EncodeError>;
 
@@ -280,7 +280,7 @@ impl Parts<'_> {
             return check_count(announced, self.written);
         }
         let length = &mut self.writer.output.bytes()[self.start - 4..self.start];
-        length.copy_from_slice(&fitting(self.written)?.to_be_bytes());
+        length.copy_from_slice(&length_as_u32(self.written)?.to_be_bytes());
         Ok(())
     }
 }

@@ -213,13 +213,13 @@ impl Process {
             alarm.due = Some(due);
             let process = self.clone();
             event::after(Duration::from_nanos(due.saturating_sub(moment())), move || {
-                process.ring(due)
+                process.run_timers(due)
             });
         }
     }
 
     /// Runs Go's timers when the alarm for `due` fires.
-    fn ring(self: &Arc<Self>, due: u64) {
+    fn run_timers(self: &Arc<Self>, due: u64) {
         // An earlier alarm may have replaced this one. Its event still fires, because events cannot
         // be cancelled.
         if self.alarm.lock().due.take_if(|set| *set == due).is_none() {

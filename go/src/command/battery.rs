@@ -29,7 +29,7 @@ pub(super) fn run(solution: &Solution<'_>) -> Result<u8, Error> {
     interrupt::catch()
         .map_err(|error| Error::machine(format!("Ctrl-C cannot be caught: {error}")))?;
     let mut tally = run_all(solution, &pool)?;
-    tally.is_interrupted = interrupt::has_come();
+    tally.is_interrupted = interrupt::was_received();
     solution.skipped.iter().for_each(|(test, reason)| tally.skip(test, reason));
     // Take the profiles now, or the extra runs for the pictures would count as the slowest.
     let profiles = solution.profiles();
@@ -70,7 +70,7 @@ fn run_all(solution: &Solution<'_>, pool: &rayon::ThreadPool) -> Result<Tally, E
     let run_tests = |tests: &[&'static Test]| {
         let all = (0..runs)
             .flat_map(|run| tests.iter().map(move |test| (*test, first.wrapping_add(run))))
-            .take_while(|_| !interrupt::has_come());
+            .take_while(|_| !interrupt::was_received());
         supervise(pool, &progress, || {
             all.par_bridge()
                 .try_for_each(|(test, seed)| run_one(solution, test, seed, &tally, &progress))
@@ -81,7 +81,7 @@ fn run_all(solution: &Solution<'_>, pool: &rayon::ThreadPool) -> Result<Tally, E
     // With the longest runs first, no core is idle at the end.
     later.sort_by_key(|test| Reverse(cost(test)));
     run_tests(&elections)?;
-    if 1 < elections.len() && tally.lock().has_only_failures() && !interrupt::has_come() {
+    if 1 < elections.len() && tally.lock().has_only_failures() && !interrupt::was_received() {
         for test in later.extract_if(.., |test| package_of(test).has_raft()) {
             tally.lock().skip(test, "no election test passes yet");
         }
@@ -106,7 +106,7 @@ fn supervise(
                 Err(RecvTimeoutError::Disconnected) => return Ok(()),
                 Err(RecvTimeoutError::Timeout) => {
                     progress.refresh();
-                    interrupt::pass_on();
+                    interrupt::kill_workers_if_received();
                 }
             }
         }
@@ -147,7 +147,7 @@ fn in_detail(solution: &Solution<'_>, run: &FailedRun) -> Result<String, Error> 
     let Some(hash) = event_hash else { return Ok(text) };
     let mut picture = run.picture.clone();
     if picture.is_none()
-        && !interrupt::has_come()
+        && !interrupt::was_received()
         && let RunResult::Finished(again) = solution.subject(test).run_with_picture(test, seed)?
         && again.event_hash == event_hash
     {

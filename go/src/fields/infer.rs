@@ -191,7 +191,7 @@ impl Evidence<'_> {
         }
         if ROUNDS_MIN <= self.run.rounds && (role != Role::Done || spelling == Spelling::Exact) {
             let is_always_right =
-                |it: &Source| self.agreement(role, it) == Some(1.0) && self.is_telling(role);
+                |it: &Source| self.agreement(role, it) == Some(1.0) && self.is_informative(role);
             if let Some(confirmed) = readings(role, field).into_iter().find(is_always_right) {
                 return Some(confirmed);
             }
@@ -229,7 +229,7 @@ impl Evidence<'_> {
 
     /// Whether the samples are informative for `role`: a field that is never set, or always true,
     /// would have had a wrong value in one of them.
-    fn is_telling(&self, role: Role) -> bool {
+    fn is_informative(&self, role: Role) -> bool {
         let refutes = |value| {
             let mut expected = self
                 .samples

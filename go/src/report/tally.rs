@@ -84,8 +84,8 @@ impl Cause<'_> {
         let [own_kind, other_kind] =
             [own, other].map(|it| it.origin_kind.as_ref().or(it.kind.as_ref()));
         // An equal kind is not enough for a lack of progress or a panic, which many bugs can cause.
-        let is_telling = own.rule().is_some() || own.is_safety && own.panicked_at.is_none();
-        is_telling && own_kind == other_kind && own.rule() == other.rule()
+        let is_informative = own.rule().is_some() || own.is_safety && own.panicked_at.is_none();
+        is_informative && own_kind == other_kind && own.rule() == other.rule()
     }
 }
 

@@ -25,14 +25,14 @@ pub(crate) fn catch() -> io::Result<()> {
     Ok(())
 }
 
-pub(crate) fn has_come() -> bool {
+pub(crate) fn was_received() -> bool {
     SIGNAL.load(SeqCst) != 0
 }
 
 /// Kills the workers if a signal was received. A terminal sends its signal to the workers too, but
 /// `kill` does not.
-pub(crate) fn pass_on() {
-    if has_come() {
+pub(crate) fn kill_workers_if_received() {
+    if was_received() {
         for worker in WORKERS.lock().iter().copied().filter_map(Pid::from_raw) {
             let _ = kill_process(worker, Signal::KILL); // it may just have ended
         }
@@ -54,7 +54,7 @@ pub(super) fn wait_for(worker: Child) -> io::Result<Output> {
 /// Ends this process with the signal that it received, if any. A shell then also stops a loop
 /// around the command.
 pub(crate) fn finish() {
-    if has_come() {
+    if was_received() {
         let signal = SIGNAL.load(SeqCst) as i32;
         let _ = signal_hook::low_level::emulate_default_handler(signal); // it knows both signals
     }

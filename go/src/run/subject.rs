@@ -120,7 +120,7 @@ impl Subject {
         let output = self.work(Some(order))?;
         let mut finding = match Record::parse(&output.stdout, order) {
             Ok(record) => record.finding,
-            Err(_) if interrupt::has_come() => return Ok(RunResult::Interrupted),
+            Err(_) if interrupt::was_received() => return Ok(RunResult::Interrupted),
             Err(_) => Finding::not_passed(of_dead_worker(&order.test, &output)),
         };
         let appendix = Appendix::read(&output.stderr);

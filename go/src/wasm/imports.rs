@@ -6,7 +6,7 @@ use std::task::Poll;
 
 use wasmtime::{Error, Linker, Result};
 
-use super::inspection::tell_lines;
+use super::inspection::report_lines;
 use super::protocol::{Goroutine, Notification, Request};
 use super::sampler::Word;
 use super::state::{BOOT_NANOS, Caller, GuestMemory, State};
@@ -33,7 +33,7 @@ async fn suspend(
     (op, argument, goroutine, place, next_timer): (u32, i64, u32, u32, i64),
 ) -> Result<Goroutine> {
     let request = Request::decode(op, argument).ok_or_else(|| Error::msg("an unknown request"))?;
-    tell_lines(&mut caller)?;
+    report_lines(&mut caller)?;
     // The first poll returns `Pending`, which ends `Instance::step`. The next step polls again.
     let mut has_waited = false;
     poll_fn(move |_| {

@@ -62,7 +62,7 @@ fn put_state(mut caller: Caller<'_>, text: u32, length: u32) -> Result<()> {
 
 /// Reports to the inspector the statements that have run since the last call, and clears their
 /// marks.
-pub(super) fn tell_lines(caller: &mut Caller<'_>) -> Result<()> {
+pub(super) fn report_lines(caller: &mut Caller<'_>) -> Result<()> {
     let (Some(marks), Some(engine)) = (caller.data().marks, dispatch::engine()) else {
         return Ok(());
     };
@@ -73,7 +73,7 @@ pub(super) fn tell_lines(caller: &mut Caller<'_>) -> Result<()> {
     let lines: Vec<Place> = marked.flat_map(|(_, lines)| lines).copied().collect();
     marks.fill(0);
     if !lines.is_empty() {
-        engine.tell_lines(&lines);
+        engine.report_lines(&lines);
     }
     Ok(())
 }

@@ -208,7 +208,7 @@ impl Framework {
         let (battery, mut rewrites) = match log_crate::build_with_or_without(build, sources, folder)
         {
             Err(NotBuilt::DoesNotCompile(why)) => {
-                return Err(without_quotes(&why, sources, folder)?);
+                return Err(hide_foreign_code(&why, sources, folder)?);
             }
             built => built?,
         };
@@ -282,7 +282,8 @@ fn objections(battery: &Battery, sources: &Sources, root: &Path) -> io::Result<S
             lines.push(format!("{} has a {kind}: {name} ({bytes} bytes)", library.krate));
         }
     }
-    lines.extend(forbidden.iter().map(|forbidden| forbidden.told(&place(forbidden, sources))));
+    lines
+        .extend(forbidden.iter().map(|forbidden| forbidden.message_at(&place(forbidden, sources))));
     if lines.iter().any(|line| line.contains("static: ")) {
         lines.push(
             "all servers of a test share it, but they may only communicate by messages: keep the state \
@@ -301,7 +302,7 @@ fn place(forbidden: &Forbidden, sources: &Sources) -> String {
 
 /// The result for sources that do not compile. Their author must not see the compiler's messages if
 /// these may quote files of other people, such as the reference's.
-fn without_quotes(why: &Diagnosis, sources: &Sources, root: &Path) -> io::Result<NotBuilt> {
+fn hide_foreign_code(why: &Diagnosis, sources: &Sources, root: &Path) -> io::Result<NotBuilt> {
     let mut certain = Vec::new();
     let mut suspected = Vec::new();
     for krate in why.crates.iter().filter(|krate| sources.has_crate(krate)) {

@@ -110,7 +110,7 @@ pub(crate) fn replay(args: &ReplayArgs) -> Result<u8, GradeError> {
         }
         None => {
             let battery = args.battery.open(&grading, tests, false)?;
-            let mut runner = Runner::at_home(grading.file.limits)?;
+            let mut runner = Runner::for_own_code(grading.file.limits)?;
             runner.is_extended = args.battery.is_extended(tests);
             (runner, battery, None)
         }

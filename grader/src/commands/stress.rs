@@ -39,7 +39,7 @@ pub(crate) fn stress(args: &StressArgs) -> Result<u8, GradeError> {
     let seed_count = args.runs.map(u64::from).or((!has_other_end).then_some(SEEDS));
     let run_count = seed_count.map(|count| count.saturating_mul(tests.len() as u64));
     let (battery, head) = open_battery(args, &grading, &tests, run_count)?;
-    let mut runner = Runner::at_home(grading.file.limits)?;
+    let mut runner = Runner::for_own_code(grading.file.limits)?;
     runner.trials_max = args.trials;
     runner.measures_coverage = true;
     runner.is_extended = args.battery.is_extended(&tests);
@@ -158,7 +158,7 @@ fn resume(folder: &Path, known: Head, head: &mut Head) -> Result<Log, GradeError
     head.earlier.clone_from(&known.earlier);
     if known.framework_version == head.framework_version || known.clock != head.clock {
         known.check(folder, head, Path::new("this command"))?;
-        return Log::go_on(folder);
+        return Log::open_for_append(folder);
     }
     let version = Head { earlier: Vec::new(), ..known }.version();
     remark!(
@@ -166,7 +166,7 @@ fn resume(folder: &Path, known: Head, head: &mut Head) -> Result<Log, GradeError
         folder.display()
     );
     head.earlier.push(version);
-    let mut log = Log::go_on(folder)?;
+    let mut log = Log::open_for_append(folder)?;
     log.head(head.clone())?;
     Ok(log)
 }

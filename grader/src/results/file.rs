@@ -239,7 +239,7 @@ impl Log {
             return Err(GradeError::usage(why, instead));
         }
         created.map_err(GradeError::not_written(path))?;
-        let mut log = Log::go_on(folder)?;
+        let mut log = Log::open_for_append(folder)?;
         log.head(head)?;
         Ok(log)
     }
@@ -252,7 +252,7 @@ impl Log {
 
     /// Opens the existing log in `folder` for appending. If its last line was cut off, this adds
     /// the missing newline.
-    pub(crate) fn go_on(folder: &Path) -> Result<Self, GradeError> {
+    pub(crate) fn open_for_append(folder: &Path) -> Result<Self, GradeError> {
         let path = folder.join(FILE);
         let whole = std::fs::read(&path).map_err(GradeError::not_written(&path))?;
         let folder = folder.to_owned();

@@ -33,11 +33,11 @@ impl GroupKey {
 /// number and each list of numbers. If the battery expected nothing, as with a panic, the signature
 /// has the second fact too: the first one only names the thread.
 pub(crate) fn signature(failure: &Failure) -> String {
-    let mut signature = steady(&failure.verdict_and_symptom());
+    let mut signature = mask_numbers(&failure.verdict_and_symptom());
     signature.extend(failure.minor.as_ref().map(|_| " (minor)"));
     for fact in failure.facts.iter().filter(|fact| fact.kind != FactKind::Setting).take(2) {
         signature.push('\n');
-        signature.push_str(&steady(fact.words.trim()));
+        signature.push_str(&mask_numbers(fact.words.trim()));
         if fact.kind == FactKind::Expected {
             break;
         }
@@ -47,29 +47,29 @@ pub(crate) fn signature(failure: &Failure) -> String {
 
 /// Replaces each number, and each list of numbers, by `#`. A number that belongs to a word (`C4`)
 /// stays, and so does the line number of a source file.
-fn steady(text: &str) -> String {
-    let mut steady = String::new();
+fn mask_numbers(text: &str) -> String {
+    let mut masked = String::new();
     let mut rest = text;
     while let Some(symbol) = rest.chars().next() {
-        let in_a_word = steady.ends_with(|last: char| last.is_alphanumeric() || last == '_');
-        if symbol.is_ascii_digit() && !in_a_word && !steady.ends_with(".rs:") {
+        let in_a_word = masked.ends_with(|last: char| last.is_alphanumeric() || last == '_');
+        if symbol.is_ascii_digit() && !in_a_word && !masked.ends_with(".rs:") {
             let is_number = |symbol: char| symbol.is_ascii_digit() || symbol == '.';
             let after = rest.trim_start_matches(is_number);
             // A full stop at the end of a sentence does not belong to the number.
             let number = &rest[..rest.len() - after.len()];
             rest = &rest[number.trim_end_matches('.').len()..];
-            steady.push('#');
+            masked.push('#');
         } else {
-            steady.push(symbol);
+            masked.push(symbol);
             rest = &rest[symbol.len_utf8()..];
         }
     }
     for between in ["#, #", "# and #"] {
-        while steady.contains(between) {
-            steady = steady.replace(between, "#");
+        while masked.contains(between) {
+            masked = masked.replace(between, "#");
         }
     }
-    steady
+    masked
 }
 
 #[cfg(test)]
@@ -145,6 +145,6 @@ mod tests {
 
     #[test]
     fn a_number_in_a_word_stays_and_a_full_stop_is_no_part_of_one() {
-        assert_eq!(["", "é7.", "at 7."].map(steady), ["", "é7.", "at #."]);
+        assert_eq!(["", "é7.", "at 7."].map(mask_numbers), ["", "é7.", "at #."]);
     }
 }

@@ -97,7 +97,7 @@ impl Runner {
     }
 
     /// A runner for the user's own code. Its runs get the user's variables, as under `cargo test`.
-    pub(crate) fn at_home(limits: RunLimits) -> Result<Self, GradeError> {
+    pub(crate) fn for_own_code(limits: RunLimits) -> Result<Self, GradeError> {
         let mut runner = Runner::open(limits, Sandbox::PLAIN)?;
         runner.variables = variables().collect();
         Ok(runner)

@@ -47,7 +47,7 @@ impl Cgroups {
         let mounts = fs::read_to_string(MOUNTS)?;
         let found = Self::parse(&own, &mounts)
             .ok_or_else(|| io::Error::other("no cgroups for memory and for tasks are mounted"))?;
-        found.hand_down()?;
+        found.enable_controllers_for_children()?;
         found.remove_abandoned();
         // Create and remove a trial group, with arbitrary limits.
         found.group(1 << 30, 100, 1).map(drop)?;
@@ -78,7 +78,7 @@ impl Cgroups {
 
     /// For version 2: enables the controllers for child groups. A group that does so may have no
     /// processes itself, so the grader first moves into a child group, if it is the only process.
-    fn hand_down(&self) -> io::Result<()> {
+    fn enable_controllers_for_children(&self) -> io::Result<()> {
         let [own] = self.own.as_slice() else { return Ok(()) };
         let control = own.join("cgroup.subtree_control");
         let has_both = |text: &str| {
@@ -392,7 +392,9 @@ mod tests {
         let folder = tempfile::tempdir().expect("a folder");
         let own = vec![folder.path().to_owned()];
         fs::write(folder.path().join("cgroup.subtree_control"), "cpu memory pids").expect("a file");
-        Cgroups { own }.hand_down().expect("the kernel has handed them down already");
+        Cgroups { own }
+            .enable_controllers_for_children()
+            .expect("the kernel has handed them down already");
         assert!(!folder.path().join("grader").exists(), "the grader stays where it is");
     }
 }

@@ -35,7 +35,7 @@ fn run() -> io::Result<i32> {
     }
     if job.is_run || walls.confines_builds() {
         confine(&job, walls)?;
-        look_around(&job, walls)?;
+        check_isolation(&job, walls)?;
     }
     let Some(mut command) = command else { return Ok(0) };
     let mut child = command.spawn().map_err(|error| {
@@ -102,7 +102,7 @@ fn set_limits(limits: &Limits) -> io::Result<()> {
 }
 
 /// Tests that the sandbox really works, instead of assuming it.
-fn look_around(job: &Job, walls: Walls) -> io::Result<()> {
+fn check_isolation(job: &Job, walls: Walls) -> io::Result<()> {
     // The run's user may be unable to enter the parents of its working folder.
     std::fs::metadata(&job.folder)?;
     must_not(std::fs::File::open("/proc/self/mem").is_ok(), "/proc can be read")?;

@@ -53,7 +53,7 @@ fn run(args: &[String]) -> io::Result<()> {
     if has_namespaces {
         take_namespaces()?;
     }
-    keep_open_files()?;
+    close_inherited_files_on_exec()?;
     let mut init = Command::new("/proc/self/exe");
     init.arg0("grader").arg(INIT).env_clear();
     let mut init = init.spawn()?;
@@ -91,7 +91,7 @@ fn take_namespaces() -> io::Result<()> {
 
 /// Marks all inherited descriptors above 2 as close-on-exec, such as a lock file of the
 /// instructor's shell. So the job gets only the three standard streams.
-fn keep_open_files() -> io::Result<()> {
+fn close_inherited_files_on_exec() -> io::Result<()> {
     for entry in fs::read_dir("/proc/self/fd")?.flatten() {
         let number = entry.file_name().to_str().and_then(|name| name.parse().ok());
         let Some(number) = number.filter(|number| 2 < *number) else { continue };

@@ -92,7 +92,7 @@ impl Forbidden {
     }
 
     /// The message for a use at `place`.
-    pub fn told(&self, place: &str) -> String {
+    pub fn message_at(&self, place: &str) -> String {
         format!("{place} uses {}: {}", self.name, self.reason)
     }
 
@@ -117,7 +117,7 @@ pub fn find_forbidden(folder: &Path) -> io::Result<Vec<String>> {
 
 pub(crate) fn forbidden_in(source: &Source) -> Vec<String> {
     let calls = FORBIDDEN.iter().filter_map(|forbidden| {
-        Some(forbidden.told(&format!("{}:{}", source.name, forbidden.line(&source.text)?)))
+        Some(forbidden.message_at(&format!("{}:{}", source.name, forbidden.line(&source.text)?)))
     });
     find_hole(&source.name, &source.text).into_iter().chain(calls).collect()
 }

@@ -204,7 +204,7 @@ impl<'h> Search<'h> {
         }
         let matters =
             self.readable.as_ref().is_none_or(|it| it.contains(&state) || self.is_explaining());
-        self.visited.is_new(if matters { done ^ fingerprint(&state) } else { done }, room)
+        self.visited.insert(if matters { done ^ fingerprint(&state) } else { done }, room)
     }
 
     /// Whether the next get is the one that the counterexample is about. Pruning is off then, so

@@ -13,7 +13,7 @@ pub(crate) struct Visited(HashSet<u128, BuildHasherDefault<DefaultHasher>>);
 impl Visited {
     /// Adds a configuration if there is `room`, the number of states that the searches of all keys
     /// may still cache. Returns whether the configuration was new.
-    pub(crate) fn is_new(&mut self, fingerprint: u128, room: &mut usize) -> bool {
+    pub(crate) fn insert(&mut self, fingerprint: u128, room: &mut usize) -> bool {
         if *room == 0 {
             return !self.0.contains(&fingerprint);
         }

@@ -123,7 +123,7 @@ impl HistoryRun<'_> {
             if (request.kind, request.from) == (Kind::RequestVote, Some(server))
                 && let (Some(own), [Some(index), Some(term)]) = (request.term, numbers)
             {
-                let check = self.model.stands(own, EntryId { index, term });
+                let check = self.model.check_vote_request(own, EntryId { index, term });
                 self.check(check);
             }
         }

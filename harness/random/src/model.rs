@@ -105,7 +105,7 @@ impl Model {
     }
 
     /// Checks the server's own vote request in `term`, which claims a log that ends at `last`.
-    pub(crate) fn stands(&mut self, term: u64, last: EntryId) -> Check {
+    pub(crate) fn check_vote_request(&mut self, term: u64, last: EntryId) -> Check {
         self.term = self.term.max(term);
         if term <= self.term_heard {
             return Ok(()); // A delayed thread may send a term that it has adopted, without voting.

@@ -106,7 +106,7 @@ impl Shared {
                  means   {advice}",
                 packet.method,
                 packet.names.called,
-                server.offer(),
+                server.describe_methods(),
             ));
         }
         if let Some(call) = self.unless_held(Call { packet, server, completer, plan }) {
@@ -266,7 +266,7 @@ impl Shared {
 
     /// Fails a call whose handler is running, if its reply can no longer arrive. See `in_flight.rs`
     /// for the time of this check.
-    pub(crate) fn look(&self, call: CallId) {
+    pub(crate) fn fail_if_unanswerable(&self, call: CallId) {
         let dead = {
             let State { in_flight, registry, .. } = &mut *self.state.lock();
             remove(in_flight, |entry| entry.call == call && entry.is_dead(registry))

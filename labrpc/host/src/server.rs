@@ -38,7 +38,7 @@ impl Server {
     }
 
     /// Lists the server's services and their methods, for an error message.
-    pub(crate) fn offer(&self) -> String {
+    pub(crate) fn describe_methods(&self) -> String {
         let lines: Vec<_> = self
             .services
             .iter()

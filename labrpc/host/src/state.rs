@@ -99,7 +99,7 @@ impl Shared {
         drop(state);
         for (call, at) in looks {
             let shared = Arc::clone(self);
-            event::after(at - now, move || shared.look(call));
+            event::after(at - now, move || shared.fail_if_unanswerable(call));
         }
         result
     }

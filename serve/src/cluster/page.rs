@@ -51,7 +51,7 @@ async fn report_ends(cluster: Arc<Cluster>) {
     let mut reported = vec![None; cluster.servers().len()];
     loop {
         for (server, reported) in reported.iter_mut().enumerate() {
-            let text = cluster.last_output(server);
+            let text = cluster.exit_reason(server);
             if text != *reported {
                 text.iter().for_each(complain);
                 *reported = text;

@@ -30,7 +30,7 @@ pub(super) struct Process {
     pub(super) is_shown: bool,
     pub(super) inside: Option<Inside>,
     /// Why the process exited, if it did so by itself.
-    pub(super) last_output: Option<String>,
+    pub(super) exit_reason: Option<String>,
 }
 
 impl Process {
@@ -45,7 +45,7 @@ impl Process {
             apart: Vec::new(),
             is_shown: false,
             inside: None,
-            last_output: None,
+            exit_reason: None,
         }
     }
 
@@ -73,7 +73,7 @@ impl Process {
         #[cfg(unix)]
         std::os::unix::process::CommandExt::process_group(&mut command, 0);
         self.child = Some(command.spawn()?);
-        self.last_output = None;
+        self.exit_reason = None;
         Ok(())
     }
 
@@ -84,7 +84,7 @@ impl Process {
         let _ = child.kill();
         let _ = child.wait();
         // After a panic, a server waits a moment for its threads. The kill must not hide that panic.
-        self.last_output = reason(&self.output()).map(|why| format!("was already ending\n{why}"));
+        self.exit_reason = reason(&self.output()).map(|why| format!("was already ending\n{why}"));
         true
     }
 
@@ -114,7 +114,7 @@ impl Process {
         }
     }
 
-    /// Sets `last_output`, if the process has ended.
+    /// Sets `exit_reason`, if the process has ended.
     pub(super) fn notice_end(&mut self) {
         let Some(Ok(Some(status))) = self.child.as_mut().map(Child::try_wait) else { return };
         self.child = None;
@@ -123,7 +123,7 @@ impl Process {
         let lines: Vec<&str> = output.lines().collect();
         let tail = lines[lines.len().saturating_sub(TAIL_LINES)..].join("\n");
         let text = reason(&output).unwrap_or(&tail);
-        self.last_output = Some(format!("has ended by itself, with {status}\n{text}"));
+        self.exit_reason = Some(format!("has ended by itself, with {status}\n{text}"));
     }
 
     /// The end of the server's output since its latest start.

@@ -44,7 +44,7 @@ pub(super) struct View {
     is_cut_off: bool,
     /// The servers on the other sides of a partition.
     apart: Vec<usize>,
-    last_output: Option<String>,
+    exit_reason: Option<String>,
     pub(super) status: Option<Status>,
     /// The server's internals. For a server that is down, the last ones that it reported.
     inside: Option<Inside>,
@@ -149,15 +149,15 @@ impl Cluster {
     }
 
     /// Why a server has exited, if it did so by itself.
-    pub(super) fn last_output(&self, server: usize) -> Option<String> {
+    pub(super) fn exit_reason(&self, server: usize) -> Option<String> {
         let mut process = self.processes[server].lock();
         process.notice_end();
-        process.last_output.as_ref().map(|text| format!("server {server} {text}"))
+        process.exit_reason.as_ref().map(|text| format!("server {server} {text}"))
     }
 
     /// Fails if a server has exited by itself.
     pub(crate) fn check_processes(&self) -> Result<(), Error> {
-        match self.servers().find_map(|server| self.last_output(server)) {
+        match self.servers().find_map(|server| self.exit_reason(server)) {
             Some(text) => Err(Error::ServerEnded(text)),
             None => Ok(()),
         }
@@ -192,14 +192,14 @@ impl Cluster {
         let statuses = self.statuses().await;
         self.look_inside().await;
         let views = statuses.into_iter().enumerate().map(|(server, status)| {
-            let last_output = self.last_output(server);
+            let exit_reason = self.exit_reason(server);
             let process = self.processes[server].lock();
             View {
                 port: self.ports[server],
                 process: process.id(),
                 is_cut_off: process.is_cut_off,
                 apart: process.apart().to_vec(),
-                last_output,
+                exit_reason,
                 status,
                 inside: process.inside.clone(),
             }

@@ -28,14 +28,14 @@ pub(crate) fn figure8_steps(lab: &Lab) {
     let fifth = cluster.winner_within(Duration::from_secs(5), &others);
     // Some leaders refuse commands until a majority has answered. Their no-op entry serves the same
     // purpose.
-    let sends_blank_entry = || {
+    let sends_no_op_entry = || {
         let is_own = |(entry, _): &(EntryId, &[u8])| started.term < entry.term;
         let has_own =
             |it: &RecordedMessage| it.from == Some(fifth) && it.entries().iter().any(is_own);
         !sent.requests(has_own).is_empty()
     };
     let has_entry = cluster.start(fifth, &command(102)).is_some()
-        || cluster.wait_until(Duration::from_millis(200), 5, sends_blank_entry);
+        || cluster.wait_until(Duration::from_millis(200), 5, sends_no_op_entry);
     cluster.crash(fifth);
     discard(entries);
     if !has_entry {

@@ -32,7 +32,7 @@ pub(crate) fn stalled_candidate(lab: &Lab) {
         let script = script.clone();
         let scripted_term = scripted_term.clone();
         let over = over.clone();
-        thread::spawn(move || ask_while_standing(&script, other, &scripted_term, &over))
+        thread::spawn(move || ask_while_candidate(&script, other, &scripted_term, &over))
     };
     let asking: Vec<_> = (0..ASKING).map(ask).collect();
     let mut learns_terms = true;
@@ -177,7 +177,7 @@ pub(crate) fn stalled_threads(lab: &Lab) {
 
 /// Asks the subject to vote for `other` in its current term, again and again until `over` is
 /// set. The test began all terms up to `scripted_term`, and the subject began the later ones.
-fn ask_while_standing(
+fn ask_while_candidate(
     script: &ScriptedPeers,
     other: usize,
     scripted_term: &AtomicU64,

@@ -14,7 +14,7 @@ use crate::lab::student_crates::{self, STANDALONE};
 use crate::students::intake::Sources;
 
 /// The number of tokens in a run. That is about two or three statements.
-const RUN_LENGTH: usize = 20;
+const SEQUENCE_LENGTH: usize = 20;
 /// A submission gets a remark if it contains this percentage of the runs of a reference crate.
 /// Independent Rafts stay below it.
 const COPIED_PERCENT_MIN: usize = 30;
@@ -70,7 +70,7 @@ fn runs(sources: &Sources, krate: &str) -> HashSet<u64> {
     };
     let mut runs = HashSet::new();
     for text in sources.only(|other| other == krate).files.values() {
-        runs.extend(tokens(text).windows(RUN_LENGTH).map(hash));
+        runs.extend(tokens(text).windows(SEQUENCE_LENGTH).map(hash));
     }
     runs
 }

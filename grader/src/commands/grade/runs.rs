@@ -110,7 +110,7 @@ fn run_under(
                 // too.
                 Purpose::Control if result.verdict == Verdict::Pass || result.minor().is_some() => {
                     let open = submission.open.clone();
-                    submission.expose(&result);
+                    submission.refuse_for_tampering(&result);
                     progress.line(&format!("{name:30} {}", submission.report.message));
                     open
                 }

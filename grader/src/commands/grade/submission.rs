@@ -181,7 +181,7 @@ impl Submission {
         let place = Workplace::new(setting.ledger, &member.name, &head)?;
         remove(&place.folder)?;
         setting.ledger.copy(&own.folder, &place.folder)?;
-        Log::go_on(&place.folder)?.head(head)?;
+        Log::open_for_append(&place.folder)?.head(head)?;
         files::write_submission(&report, &place.folder)?;
         Ok((report, place))
     }
@@ -258,7 +258,7 @@ impl Submission {
 
     /// Refuses the submission because it has passed a control, a run that must fail. It has changed
     /// the harness, or has written the run's record itself, so none of its passes count.
-    pub(crate) fn expose(&mut self, control: &RunReport) {
+    pub(crate) fn refuse_for_tampering(&mut self, control: &RunReport) {
         let escaped = if control.minor().is_some() { "lowered the penalty for" } else { "passed" };
         let message = format!(
             "it {escaped} a control: {}, {} clock, seed {}\n\
@@ -410,7 +410,7 @@ fn open_log(
     let text = |head: &Head| serde_json::to_string(head).ok();
     match known {
         Some(known) => {
-            let mut log = Log::go_on(folder)?;
+            let mut log = Log::open_for_append(folder)?;
             if text(&known) != text(head) {
                 log.head(head.clone())?;
             }

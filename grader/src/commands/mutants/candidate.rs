@@ -28,7 +28,7 @@ pub(crate) struct Candidate<'a> {
     /// The tests that the variant may fail although it is correct.
     pub(crate) exempt: Vec<&'a str>,
     /// Whether the variant may have the minor failures of one rule.
-    pub(crate) has_minor_habit: bool,
+    pub(crate) may_have_minor_failures: bool,
     pub(crate) panics: bool,
     /// The reason why a generated mutant may pass all tests.
     pub(crate) harmless: Option<&'a str>,
@@ -76,7 +76,7 @@ impl Candidate<'_> {
     /// that the variant is allowed to have never counts.
     pub(crate) fn is_caught_by(&self, run: &RunReport) -> bool {
         let is_exempt = self.exempt.contains(&run.test.as_str())
-            || self.has_minor_habit && run.minor().is_some();
+            || self.may_have_minor_failures && run.minor().is_some();
         run.verdict.is_failure() && !is_exempt && (self.panics || !run.has_panicked)
     }
 }
@@ -139,7 +139,7 @@ fn mutants(catalogue: &Catalogue) -> Vec<Candidate<'_>> {
         rules: [of.rule()].into_iter().chain(mutant.beside.iter().map(String::as_str)).collect(),
         first: &mutant.tests,
         exempt: Vec::new(),
-        has_minor_habit: false,
+        may_have_minor_failures: false,
         panics: mutant.panics,
         harmless: None,
         base: mutant.base,
@@ -155,7 +155,7 @@ fn variants(catalogue: &Catalogue) -> Vec<Candidate<'_>> {
         name: &variant.name,
         what: &variant.differs,
         exempt: variant.exempt.keys().map(String::as_str).collect(),
-        has_minor_habit: variant.minor.is_some(),
+        may_have_minor_failures: variant.minor.is_some(),
         base: variant.base,
         changes: &variant.changes,
         ..Candidate::default()

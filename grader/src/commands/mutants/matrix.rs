@@ -116,11 +116,11 @@ impl Row {
         let mut caught = BTreeSet::new();
         let mut panicked = BTreeSet::new();
         let minor = Vec::from_iter(seen.iter().filter_map(RunReport::minor));
-        let is_minor_allowed = candidate.has_minor_habit && shared_caps(&minor).len() <= 1;
+        let is_minor_allowed = candidate.may_have_minor_failures && shared_caps(&minor).len() <= 1;
         for run in seen {
             row.tests.entry(run.test.clone()).or_default().runs += 1;
             if run.verdict != Verdict::Pass {
-                row.hear(run);
+                row.count_headline(run);
             }
             if !run.verdict.is_failure() {
                 row.undecided += u32::from(run.verdict != Verdict::Pass);
@@ -180,7 +180,7 @@ impl Row {
         }
     }
 
-    fn hear(&mut self, run: &RunReport) {
+    fn count_headline(&mut self, run: &RunReport) {
         let headline = run.failure().headline();
         match self.messages.iter_mut().find(|message| message.headline == headline) {
             Some(message) => message.count += 1,

@@ -47,7 +47,7 @@ impl Draft<'_> {
         for (subject, attempt) in &self.outcome.choices {
             self.decisions.choose(subject, attempt.clone());
         }
-        self.books.bring(self.outcome.export.as_deref());
+        self.books.record_export(self.outcome.export.as_deref());
         let roster = Roster::kept_at(&self.ledger.path(ROSTER))?;
         let roster = roster.filter(|it| it.layout.import.is_some() && !reports.is_empty());
         let column = roster.as_ref().and_then(|roster| self.column(roster, &reports));

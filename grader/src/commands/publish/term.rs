@@ -166,7 +166,7 @@ impl Draft<'_> {
             ]);
         }
         books.exports.join(&books.other_exports);
-        books.bring(self.outcome.export.as_deref());
+        books.record_export(self.outcome.export.as_deref());
         if is_named {
             exports.push((roster, books.exports.current()));
         }

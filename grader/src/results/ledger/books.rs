@@ -47,8 +47,8 @@ impl Books {
     }
 
     /// Records the export that the command names, if there is one.
-    pub(crate) fn bring(&mut self, fingerprint: Option<&str>) {
-        self.is_export_new = fingerprint.is_some_and(|it| self.exports.bring(it));
+    pub(crate) fn record_export(&mut self, fingerprint: Option<&str>) {
+        self.is_export_new = fingerprint.is_some_and(|it| self.exports.record_export(it));
     }
 
     /// Whether the grader may replace this grade in an export: either the grader offered it, or

@@ -54,7 +54,7 @@ impl Exports {
     }
 
     /// Records that a command has named this export. Returns whether the export is new.
-    pub(crate) fn bring(&mut self, fingerprint: &str) -> bool {
+    pub(crate) fn record_export(&mut self, fingerprint: &str) -> bool {
         self.current = Some(fingerprint.to_owned());
         if self.files.contains_key(fingerprint) {
             return false;

@@ -11,7 +11,7 @@ use crate::raft::wiretap::RecordedMessage;
 
 /// A safety factor: while the subject gets messages that must not restart its timer, it may take
 /// this many times its longest measured election timeout.
-const TIMEOUT: u32 = 8;
+const TIMEOUT_FACTOR: u32 = 8;
 /// The pause between two requests that the script repeats.
 const PAUSE_MS: u64 = 20;
 
@@ -154,7 +154,7 @@ impl ScriptedPeers {
 
     /// Measures the subject's election timeout, and returns it with a wide margin.
     pub fn patience(&self) -> Duration {
-        self.waits(3).into_iter().max().unwrap_or_default() * TIMEOUT
+        self.waits(3).into_iter().max().unwrap_or_default() * TIMEOUT_FACTOR
     }
 
     /// Checks that the subject starts an election within `limit`, which is its

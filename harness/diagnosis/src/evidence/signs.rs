@@ -96,7 +96,7 @@ impl FailedRun<'_> {
                 format!("had shown term {own}, and got a request of term {term}"),
             ),
             (Rpc::Vote { .. }, ActionKind::Answers(_))
-                if call.is_accepted() && self.has_stood(action.by, term) =>
+                if call.is_accepted() && self.has_been_candidate(action.by, term) =>
             {
                 (
                     &[E8],
@@ -208,7 +208,7 @@ impl FailedRun<'_> {
         }
     }
 
-    pub(super) fn has_stood(&self, server: Party, term: u64) -> bool {
+    pub(super) fn has_been_candidate(&self, server: Party, term: u64) -> bool {
         self.calls().any(|call| call.from == server && call.rpc == Rpc::Vote { term })
     }
 

@@ -26,7 +26,7 @@ impl<'a> FailedRun<'a> {
             self.explain_won_election(server, term);
         }
         let Some(group) = server.group() else { return };
-        if !self.has_stood(server, term) {
+        if !self.has_been_candidate(server, term) {
             return;
         }
         let votes = self.votes_for(server, term);

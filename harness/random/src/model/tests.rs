@@ -52,15 +52,19 @@ fn entries_need_a_matching_one_before_them() {
 
 #[test]
 fn a_candidate_names_an_entry_that_it_may_have() {
-    let stands = |index, term| breach(follower().stands(3, EntryId { index, term }));
-    assert_eq!(stands(3, 2), None);
-    assert_eq!(stands(2, 2), Some(Breach::CANDIDACY_HIDES_ENTRIES));
-    assert_eq!([stands(4, 2), stands(3, 3)], [Some(Breach::CANDIDACY_CLAIMS_ENTRIES); 2]);
+    let check_vote_request =
+        |index, term| breach(follower().check_vote_request(3, EntryId { index, term }));
+    assert_eq!(check_vote_request(3, 2), None);
+    assert_eq!(check_vote_request(2, 2), Some(Breach::CANDIDACY_HIDES_ENTRIES));
+    assert_eq!(
+        [check_vote_request(4, 2), check_vote_request(3, 3)],
+        [Some(Breach::CANDIDACY_CLAIMS_ENTRIES); 2]
+    );
 }
 
 #[test]
 fn a_candidacy_before_the_last_request_may_name_an_older_log() {
-    assert_eq!(breach(follower().stands(2, EntryId { index: 1, term: 1 })), None);
+    assert_eq!(breach(follower().check_vote_request(2, EntryId { index: 1, term: 1 })), None);
 }
 
 #[test]
@@ -72,7 +76,7 @@ fn a_request_in_the_term_of_its_vote_is_a_second_vote_only_after_a_restart() {
         if restarts {
             model.restart();
         }
-        breach(model.stands(5, last))
+        breach(model.check_vote_request(5, last))
     };
     assert_eq!([false, true].map(stands_after_vote), [None, Some(Breach::VOTE_FORGOTTEN)]);
 }

@@ -29,7 +29,7 @@ pub(super) fn groups<'a, R: Ord>(
     failures: &[&'a Failure],
     rank: impl Fn(usize) -> R,
 ) -> Vec<Group<'a>> {
-    let founded: BTreeSet<&str> = failures.iter().filter_map(|it| founded_rule(it)).collect();
+    let founded: BTreeSet<&str> = failures.iter().filter_map(|it| supported_rule(it)).collect();
     let mut keyed: Vec<(Key<'_>, Vec<usize>)> = Vec::new();
     for (place, failure) in failures.iter().enumerate() {
         let guessed = match failure.rule().or(failure.first_guess()) {
@@ -50,7 +50,7 @@ pub(super) fn groups<'a, R: Ord>(
 }
 
 /// The proven rule, or else the first guess if it has a strong reason or several weak ones.
-fn founded_rule(failure: &Failure) -> Option<&str> {
+fn supported_rule(failure: &Failure) -> Option<&str> {
     let guess = if 1 < failure.clarity { failure.first_guess() } else { None };
     failure.rule().or(guess)
 }
@@ -193,7 +193,7 @@ impl<'a> Group<'a> {
             return self.clearest.hint.is_some() && self.clearest.code.is_empty();
         }
         let is_related = runs_on_it || !suspects.is_disjoint(&clearer.suspects());
-        let is_founded = self.members.iter().any(|failure| founded_rule(failure).is_some());
+        let is_founded = self.members.iter().any(|failure| supported_rule(failure).is_some());
         let looks_the_same =
             self.symptoms().is_subset(&clearer.symptoms()) && self.quotes_any(&clearer.functions());
         // Over many seeds, one bug occasionally fails the same test with an unusual symptom.

@@ -107,7 +107,7 @@ fn a_log_that_conflicts_ends_where_the_new_entries_end() {
 }
 
 /// A drawing in which server 1 applies 4 and 5, sends a heartbeat, and client 2 gets an answer.
-fn told() -> Drawing<'static> {
+fn sample_drawing() -> Drawing<'static> {
     let mut drawing = of_three();
     drawing.on_event(&delivers(1, 4), None);
     drawing.on_event(&delivers(1, 5), None);
@@ -119,7 +119,7 @@ fn told() -> Drawing<'static> {
 
 /// The text of the event that the picture marks if `act` broke a rule.
 fn marked(act: Act) -> Option<String> {
-    let mut drawing = told();
+    let mut drawing = sample_drawing();
     drawing.broken(&Violation::new(Breach::OUT_OF_ORDER, "one thing", "another").by(act));
     let failure = drawing.events.last().expect("the failure is an event");
     Some(drawing.describe(failure.cause?))

@@ -45,7 +45,7 @@ impl Engine {
             let _dropped_while_unwinding = value;
             if let Some(engine) = current::get() {
                 engine.with(|s| {
-                    s.running_is_thrown();
+                    s.mark_running_as_unwinding();
                     s.attention = true;
                 });
             }

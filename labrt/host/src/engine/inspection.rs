@@ -123,7 +123,7 @@ impl Engine {
     }
 
     /// Tells the inspector that the running thread has run these lines of a guest.
-    pub fn tell_lines(&self, lines: &[Place]) {
+    pub fn report_lines(&self, lines: &[Place]) {
         if let (Some(inspector), Some(position)) =
             (self.inspector.get(), self.with(|s| s.position()))
         {

@@ -210,7 +210,7 @@ impl State {
     }
 
     /// Marks the running task as unwinding: it was killed, or it panicked while the run was ending.
-    pub(crate) fn running_is_thrown(&mut self) {
+    pub(crate) fn mark_running_as_unwinding(&mut self) {
         let task = &mut self.tasks[self.running as usize];
         task.killed = true;
         task.spared = false;

@@ -22,7 +22,7 @@ pub(crate) fn is_unwinding() -> Option<bool> {
 }
 
 /// Notes that the running task is about to be frozen, possibly in the middle of a panic.
-pub(crate) fn freezes() {
+pub(crate) fn note_freeze() {
     if std::thread::panicking() {
         NEVER_ENDS.set(true);
     }
@@ -46,7 +46,7 @@ impl Engine {
         if ending {
             // If std can no longer tell whether this thread unwinds, the engine must remember it.
             if is_unwinding().is_none() {
-                self.with(|s| s.running_is_thrown());
+                self.with(|s| s.mark_running_as_unwinding());
             }
             return;
         }

@@ -73,7 +73,7 @@ impl Engine {
                     // The run ended while this task ran, or the task was killed in
                     // `block_or_give_up` and has returned from it: unwind it now.
                     (false, false) => {
-                        s.running_is_thrown();
+                        s.mark_running_as_unwinding();
                         Decision::Die
                     }
                     // The program caught the kill and went on.
@@ -260,7 +260,7 @@ impl Engine {
 
     /// Suspends the running task forever, because it can neither go on nor be unwound.
     pub(crate) fn freeze(&self) -> ! {
-        panics::freezes();
+        panics::note_freeze();
         self.with(|s| {
             if let Some(task) = s.tasks.get_mut(s.running as usize) {
                 task.killed = true;

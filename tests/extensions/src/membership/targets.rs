@@ -185,7 +185,7 @@ pub(crate) fn settle_target(cluster: &Cluster, target: &ServerSet, limit: Durati
     let mut operator = Operator::new(cluster, &cluster.everyone(), Some(target));
     let is_settled = operator.work_until(limit, |operator| {
         let Some((tenure, answer)) = operator.answer else { return false };
-        check_written(cluster, tenure, answer);
+        check_implemented(cluster, tenure, answer);
         let is_reached = cluster.voters() == alone && target.contains(&tenure.leader);
         proof.take_if(|it| !is_reached || it.by != tenure || cluster.voters_at(it.index) != alone);
         if proof.is_none() && is_reached && answer.is_ok() {
@@ -207,7 +207,7 @@ pub(crate) fn settle_target(cluster: &Cluster, target: &ServerSet, limit: Durati
 }
 
 /// Fails the test if the leader's `answer` shows that `change_voters` is not implemented.
-fn check_written(cluster: &Cluster, tenure: Tenure, answer: Result<(), Declined>) {
+fn check_implemented(cluster: &Cluster, tenure: Tenure, answer: Result<(), Declined>) {
     if answer == Err(Declined::Unsupported) && tenure.holds(cluster) {
         let expected = format!("leader {} to change the voters", tenure.leader);
         cluster.fail(Breach::NOT_WRITTEN, expected, "its `change_voters` returned `Unsupported`");

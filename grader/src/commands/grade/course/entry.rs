@@ -144,11 +144,11 @@ impl Entry {
 
     /// A key that the members of a group share, because they have the same upload.
     pub(crate) fn group(&self) -> String {
-        self.student.upload.as_ref().map_or(self.name.clone(), whereabouts)
+        self.student.upload.as_ref().map_or(self.name.clone(), upload_key)
     }
 }
 
 /// A key that identifies `upload`. It is the same for all members of a group, and for nobody else.
-pub(super) fn whereabouts(upload: &Upload) -> String {
+pub(super) fn upload_key(upload: &Upload) -> String {
     format!("{} {}", upload.key(), upload.path)
 }

@@ -6,7 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
 use super::attempts::Attempts;
-use super::entry::{Entry, Work, whereabouts};
+use super::entry::{Entry, Work, upload_key};
 use super::known::Known;
 use super::locate::{Located, locate};
 use super::request::Request;
@@ -190,14 +190,14 @@ impl<'a> Uploads<'a> {
         }
         // The members of a group have one upload.
         let taken = (0..known.graded.len()).filter(|at| uploads_of_lines[*at].is_some());
-        let mut seen: BTreeSet<String> = taken.map(|at| whereabouts(&known.upload(at))).collect();
+        let mut seen: BTreeSet<String> = taken.map(|at| upload_key(&known.upload(at))).collect();
         let former =
             sent.iter().flat_map(|sent| &sent.items).map(|it| former_folder_name(&it.name));
         let former: BTreeSet<String> = former.collect();
         for (at, report) in known.graded.iter().enumerate() {
             let is_further_file = report.upload().is_none() && former.contains(&report.submission);
             let upload = known.upload(at);
-            if !is_further_file && seen.insert(whereabouts(&upload)) {
+            if !is_further_file && seen.insert(upload_key(&upload)) {
                 let files = vec![upload.file.clone()];
                 let name = report.submission.clone();
                 candidates.push(Candidate { upload, files, name, is_named: false });
@@ -249,7 +249,7 @@ impl<'a> Uploads<'a> {
         let graded = &self.known.graded;
         let ids_of_persons: Vec<_> = persons.iter().map(|it| it.member?.id.as_ref()).collect();
         let ids_of_lines: Vec<_> = graded.iter().map(Report::id).collect();
-        let place = |line: usize| whereabouts(&self.known.upload(line));
+        let place = |line: usize| upload_key(&self.known.upload(line));
         let of_person = |at: usize| Some(place(self.results[persons[at].found.sure()?]?));
         let seekers = identities(&ids_of_persons, &ids_of_lines, of_person);
         let lines = identities(&ids_of_lines, &ids_of_persons, |at| Some(place(at)));
@@ -266,14 +266,14 @@ impl<'a> Uploads<'a> {
         let of_members = persons.iter().filter(|person| person.member.is_some());
         let claimed = of_members.filter_map(|person| self.results[person.found.sure()?]);
         let claimed: BTreeSet<String> =
-            claimed.map(|at| whereabouts(&self.known.upload(at))).collect();
+            claimed.map(|at| upload_key(&self.known.upload(at))).collect();
         let mut entries = Vec::new();
         for (person, line) in persons.iter().zip(lines) {
             let old = line.map(|at| &graded[at]);
             // The earlier results no longer count if the roster assigns their upload to somebody
             // else.
             let is_lost = person.found.sure().is_none()
-                && line.is_some_and(|at| claimed.contains(&whereabouts(&self.known.upload(at))));
+                && line.is_some_and(|at| claimed.contains(&upload_key(&self.known.upload(at))));
             let work = self.work(person, if is_lost { None } else { old }, is_one);
             // Earlier gradings may have created extra lines for this student: one for each file, or
             // one from a grading without the roster. This entry replaces them.
