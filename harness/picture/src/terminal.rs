@@ -91,8 +91,10 @@ fn in_columns(picture: &Picture, view: &View, names: &[String]) -> String {
     let lines = lines(picture, view);
     let mut before = lines.first().map_or(0, |line| line.at);
     for line in &lines {
-        if SILENCE < line.at - before {
-            page.rows.push(format!("+ {} ms", (line.at - before) / 1000));
+        // A submission can forge its picture, so the times may be out of order.
+        let pause = line.at.saturating_sub(before);
+        if SILENCE < pause {
+            page.rows.push(format!("+ {} ms", pause / 1000));
         }
         page.add(line);
         before = line.at;
@@ -103,7 +105,7 @@ fn in_columns(picture: &Picture, view: &View, names: &[String]) -> String {
         _ => format!("({first} lines before; --all shows them)\n"),
     };
     let name = |lane: usize| match lane {
-        _ if lane == picture.servers => picture.others.clone(),
+        _ if lane == picture.servers => cut(&picture.others, usize::MAX),
         _ if lane < names.len() => cut(&names[lane], width - 1),
         _ if width < "server 0 ".len() => lane.to_string(),
         _ => format!("server {lane}"),

@@ -56,6 +56,17 @@ fn three_servers_fit_into_80_columns() {
 }
 
 #[test]
+fn a_forged_picture_neither_panics_nor_controls_the_terminal() {
+    let event = |at| Event { at, lane: 1, words: "calls".to_owned(), ..Event::default() };
+    let events = vec![event(900_000), event(100_000)];
+    let picture =
+        Picture { servers: 1, others: "\x1b[2J".to_owned(), events, ..Picture::default() };
+    let text = trace(&picture, &View { width: 80, ..View::default() });
+    assert_eq!(text.matches("calls").count(), 2, "both events are shown: {text}");
+    assert!(!text.contains('\x1b'), "a column's name is only text: {text:?}");
+}
+
+#[test]
 fn an_event_that_sums_up_several_tells_when_the_last_one_happened() {
     let now = Change { until: Some(4_592_000), ..Change::default() };
     let event = Event { at: 400_000, words: "new entry 2-3".to_owned(), now, ..Event::default() };
