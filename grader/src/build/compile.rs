@@ -75,14 +75,16 @@ pub(crate) fn run(mut cargo: Command, what: &str) -> Result<(PathBuf, CargoRepor
     remark!("build   {what}");
     let began = Instant::now();
     let mut told = Instant::now();
-    let mut crate_count = 0;
     let mut built = CargoReport::default();
     for line in child.stdout.take().into_iter().flat_map(|out| BufReader::new(out).lines()) {
         built.add_line(&line.map_err(no_toolchain)?);
-        crate_count += 1;
         if !shows_progress && TELL_EVERY < told.elapsed() {
             told = Instant::now();
-            remark!("        {crate_count} crates compiled, {} s", began.elapsed().as_secs());
+            remark!(
+                "        {} crates compiled, {} s",
+                built.crate_count,
+                began.elapsed().as_secs()
+            );
         }
     }
     let status = child.wait().map_err(no_toolchain)?;
@@ -256,6 +258,8 @@ pub(crate) struct CargoReport {
     /// The compiled files of all other crates, and the folders of their build scripts.
     pub(crate) of_framework: Vec<PathBuf>,
     pub(crate) errors: Vec<CodeError>,
+    /// The number of crates that are built, including those that were up to date.
+    crate_count: usize,
 }
 
 impl CargoReport {
@@ -271,6 +275,7 @@ impl CargoReport {
     }
 
     fn add_artifact(&mut self, Artifact { target, filenames, executable, .. }: Artifact) {
+        self.crate_count += 1;
         if target.name == "battery" {
             self.binary = executable.map(PathBuf::from);
         } else if student_crates::has(&target.name) {
@@ -334,5 +339,23 @@ mod tests {
     fn a_package_is_named_in_both_forms_of_its_id() {
         assert_eq!(package_name("path+file:///lab/raft#0.1.0"), "raft");
         assert_eq!(package_name("path+file:///lab/tests#lab-tests@0.1.0"), "lab-tests");
+    }
+
+    #[test]
+    fn only_artifacts_count_as_compiled_crates() {
+        let artifact = serde_json::json!({
+            "reason": "compiler-artifact",
+            "package_id": "path+file:///lab/labgob#0.1.0",
+            "target": { "name": "labgob", "kind": ["lib"], "src_path": "/lab/labgob/src/lib.rs" },
+            "profile": { "opt_level": "0", "debug_assertions": true, "overflow_checks": true, "test": false },
+            "features": [],
+            "filenames": ["/lab/target/liblabgob.rlib"],
+            "executable": null,
+            "fresh": false,
+        });
+        let mut report = CargoReport::default();
+        report.add_line(&artifact.to_string());
+        report.add_line(r#"{"reason":"build-finished","success":true}"#);
+        assert_eq!(report.crate_count, 1, "cargo's other messages are no crates");
     }
 }
