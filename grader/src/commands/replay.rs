@@ -145,7 +145,6 @@ pub(crate) fn replay(args: &ReplayArgs) -> Result<u8, GradeError> {
                     text.push_str(&write_trace(&picture, file)?);
                 }
             }
-            Err(why) if args.trace.is_some() => text = format!("trace   none: {why}\n"),
             Err(why) => text = format!("trace   none: {why}\n"),
         }
     }
