@@ -40,7 +40,7 @@ pub(crate) fn mutants(sh: &Shell, figures: &mut Figures) -> Result<()> {
         let arguments = format!("{} --tests {tests}", with_letters(sh, letters)?.join(" "));
         let rows = catch_reliably(sh, &format!("mutants of {parts}"), &arguments, figures)?;
         figures.fact(
-            format!("mutants of {parts} whose reports usually name the right rule first or second"),
+            format!("mutants of {parts} whose reports usually name the mutant's own rule first or second"),
             share(&rows, |row| row.catches < 2 * row.own),
         );
     }

@@ -14,7 +14,7 @@ pub(super) struct Verdicts {
 }
 
 impl Verdicts {
-    /// A sentence for each wrong verdict, and for correct code that lacks one.
+    /// A message for each wrong verdict, and for correct code that has runs without a verdict.
     pub(super) fn errors(&self) -> Vec<String> {
         let mut errors = Vec::new();
         for mutant @ Row { name, .. } in &self.mutants {
@@ -57,7 +57,7 @@ impl Verdicts {
             "mutants",
             "caught",
             "caught only by a panic",
-            "right rule named",
+            "own rule named",
             "wrong rule blamed",
         ]);
         let mut add = |title: String, rows: Vec<&Row>| {
