@@ -11,8 +11,8 @@ export async function launch() {
   const browser = await chromium.launch({
     executablePath: findChromium(),
     args: ["--disable-background-networking", "--disable-gpu"],
-    ignoreDefaultArgs: ["--hide-scrollbars"], // They take room on a reader's screen.
-    chromiumSandbox: process.getuid?.() !== 0, // Chromium refuses to start as root with it.
+    ignoreDefaultArgs: ["--hide-scrollbars"], // Scrollbars take room on a real screen.
+    chromiumSandbox: process.getuid?.() !== 0, // As root, Chromium refuses to start with its sandbox.
   });
   /** @type {string[]} */
   const errors = [];
@@ -38,7 +38,7 @@ export async function launch() {
   };
 }
 
-/** @returns {string} A path, because Playwright does not search PATH. */
+/** @returns {string} The full path of Chromium, because Playwright does not search PATH. */
 function findChromium() {
   const name = process.env.CHROMIUM || "chromium";
   const folders = name.includes(path.sep) ? ["."] : (process.env.PATH ?? "").split(path.delimiter);
@@ -48,7 +48,8 @@ function findChromium() {
 }
 
 /**
- * Chromium logs these as errors even if the page handles them, as the page of a cluster does.
+ * Whether a console message is about a failed HTTP request. Chromium logs these as errors even if
+ * the page handles them, as the page of a cluster does.
  * @param {ConsoleMessage} message
  * @returns {boolean}
  */

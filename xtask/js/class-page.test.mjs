@@ -1,4 +1,4 @@
-// Follows the links from the class to a report and to its picture, on the screen of a phone.
+// Follows the links from the class page to a report and to its picture, on the screen of a phone.
 // `cargo test -p grader --test browser` writes the pages and runs this.
 
 import assert from "node:assert/strict";

@@ -1,5 +1,5 @@
 // Uses the page of a cluster in Chromium, as a lecturer would. `cargo xtask release serve` runs this.
-// With SCREENSHOTS=FOLDER, it writes pictures, among them those of docs/real-cluster.md.
+// With SCREENSHOTS=FOLDER, it saves screenshots, among them those of docs/real-cluster.md.
 
 import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
@@ -19,7 +19,7 @@ async function pageAddress(cluster) {
 const PROJECTOR = { width: 1280, height: 720 };
 
 /**
- * Starts a cluster, and opens its page on a projector.
+ * Starts a cluster, and opens its page in a window the size of a projector's screen.
  * @param {import("node:test").TestContext} t
  * @param {number} size
  */
@@ -43,7 +43,8 @@ async function open(t, size) {
     await page.getByRole("button", { name }).click();
     return (await page.locator("#answer", { hasNotText: "waiting" }).textContent()).split(" → ")[1];
   };
-  // An election on a busy machine can take longer than a request waits.
+  // Retries an operation while its outcome is unknown. On a busy machine, an election can outlast a
+  // request's timeout.
   const insist = async (...operation) => {
     const outcome = await operate(...operation);
     return outcome.startsWith("outcome unknown") ? insist(...operation) : outcome;

@@ -7,6 +7,6 @@ export default [
   { files: ["**/*.js"], languageOptions: { sourceType: "script", globals: { ...globals.browser, module: "readonly" } } },
   { files: ["**/*.test.js"], languageOptions: { sourceType: "commonjs", globals: globals.node } },
   { files: ["xtask/js/**/*.mjs"], languageOptions: { globals: globals.nodeBuiltin } },
-  // Playwright runs some of their functions in the page.
+  // Playwright runs some functions of these files inside the page.
   { files: ["xtask/js/pictures/*.mjs"], languageOptions: { globals: globals.browser } },
 ];

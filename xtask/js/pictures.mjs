@@ -1,4 +1,4 @@
-// Opens pictures of failures in Chromium, and tests them like a reader. `cargo xtask pictures` runs this.
+// Opens pictures of failures in Chromium, and uses them as a student would. `cargo xtask pictures` runs this.
 
 import fs from "node:fs";
 import os from "node:os";
@@ -59,7 +59,8 @@ const scratch = fs.mkdtempSync(path.join(os.tmpdir(), "pictures-"));
 try {
   const page = await browser.newPage(LAPTOP);
   await page.addInitScript(watchFirstPaint);
-  // The first load waits for the browser to start, so it does not count. The loop reports its errors.
+  // Warm up: the first load waits for the browser to start, so it is not measured. The loop loads
+  // this page again, and reports its errors.
   await openPicture(page, files[0]).catch(() => {});
   browser.takeErrors();
 

@@ -1,4 +1,4 @@
-// The class page of a term, on the screen of a laptop.
+// Checks the class page of a whole semester (a "term"), on the screen of a laptop.
 // `cargo test -p grader --test browser` writes the page and runs this.
 
 import assert from "node:assert/strict";

@@ -18,11 +18,12 @@ from claims import CLAIMS, Match
 from figures import publish
 from truth import Server, read_servers
 
-# These reasons only refer to other lines of the failure, or to its test.
+# Matches the reasons that state no fact: they only refer to other lines of the failure, or to its
+# test.
 NO_FACT = re.compile("the (?:facts above|earlier facts) |this test targets it|the assertion names it|the first step of")
 # The audit can judge only sentences that name a server.
 ABOUT_SERVER = re.compile(r"\b(?:server|leader) \d")
-# It fails if it can read fewer than these shares, so that a rewording cannot switch it off.
+# The audit fails if it can read less than these shares, so that a rewording cannot switch it off.
 SENTENCES_MIN = 0.5
 REASONS_MIN = 0.55
 
@@ -30,16 +31,17 @@ REASONS_MIN = 0.55
 @dataclass
 class Audit:
     failure_count: int = 0
-    # The failures with at least one compared fact, and these facts.
+    # The number of failures with at least one compared fact, and the number of those facts.
     audited_count: int = 0
     fact_count: int = 0
-    # The facts that may be about the beginning of a long run, whose truth is not kept.
+    # The facts that cannot be judged: they may be about the beginning of a long run, whose recorded
+    # values were dropped.
     unknown_count: int = 0
     false_facts: list[str] = field(default_factory=list)
     # The sentences of facts and trails that name a server, and those of them with a compared fact.
     sentence_count: int = 0
     read_sentence_count: int = 0
-    # The reasons that state a fact, and those of them that no claim reads.
+    # The reasons for guesses that state a fact, and those of them that match no pattern in CLAIMS.
     reason_count: int = 0
     unread_reasons: list[str] = field(default_factory=list)
 
@@ -113,13 +115,16 @@ def judge(text: str, group: str, failure: dict[str, Any], servers: dict[str, Ser
 
 
 def is_scripted(name: str, failure: dict[str, Any]) -> bool:
-    """Whether the test sends the requests of this server."""
+    """Whether this server is a scripted peer: the test sends requests in its name."""
     subjects = (re.search(r"in their names to (server \d+)", fact["words"]) for fact in failure["facts"])
     return any(subject and subject[1] != name for subject in subjects)
 
 
 def fact_passages(failure: dict[str, Any]) -> list[tuple[str, str]]:
-    """The facts and the trail of a failure, each text with the group whose servers it names only by their numbers."""
+    """The facts and the trail of a failure, as pairs of a group and a text.
+
+    The group is the one that a bare server number in the text refers to.
+    """
     found = []
     for facts in [failure["facts"], failure.get("trail", []), *(it["facts"] for it in failure["earlier"])]:
         text = "\n".join(fact["words"] for fact in facts)
@@ -128,7 +133,7 @@ def fact_passages(failure: dict[str, Any]) -> list[tuple[str, str]]:
 
 
 def passages(failure: dict[str, Any]) -> list[tuple[str, str]]:
-    """All texts of a failure, in the same form."""
+    """All texts of a failure, as pairs like those of `fact_passages`."""
     found = fact_passages(failure)
     for line in failure["servers"]:
         group, _, sentence = line.rpartition(": ")

@@ -12,7 +12,7 @@ from solutions import ROOT, changed, read_toml, solution
 def faults(case: dict[str, Any], report: Report) -> list[str]:
     examples = [cause["example"] for cause in report["causes"]]
     text = "\n\n".join(run["text"] for run in report["failures"] if run["failure"] in examples)
-    # A report breaks its long lines, and indents the rest.
+    # A report wraps its long lines and indents the continuation. Join them again.
     text = re.sub(r"\n {12}(?=\S)|\n {6}(?=\S)", " ", text)
     found = [f"it lacks `{phrase}`" for phrase in case["says"] if phrase not in text]
     own_text = re.sub(r"(?m)^[ >]+\d+ \|.*", "", text)

@@ -1,6 +1,6 @@
-"""The things that the text of a failure says about a server, each with its check against the truth.
+"""The claims that a failure's text can make about a server, each with a check against the ground truth.
 
-The patterns read the printed words, not the harness's data. So they also judge a new sentence with the same words.
+The patterns match the printed text, not the harness's data, so they also cover a new sentence with the same wording.
 """
 
 import re
@@ -9,7 +9,7 @@ from collections.abc import Callable
 from truth import Server, scalars
 
 Match = re.Match[str]
-# `None` if the mutant lacks the probe.
+# Returns whether a claim is true, or `None` if the mutant lacks the probe that records the answer.
 Check = Callable[[Server, Match], bool | None]
 
 NAME = r"(?P<server>\d+(?: of (?:group \d+|the controller))?)\b"
@@ -20,13 +20,15 @@ INDEX = r"index (?P<index>\d+)"
 VALUE = r'(?P<value>[{"\[].*?)'
 SET = r"\{[\d, ]*\}"
 VOTERS = rf"{SET}(?: \+ {SET})*"
-# The line of a failure's seen fact follows that of its expectation, and calls the server "it".
+# Skips to the next line. A failure prints what it observed in the line after what it expected, and
+# calls the server "it" there.
 THEN = r"[^\n]*\n[^\n]*?"
 
 CLAIMS: list[tuple[re.Pattern[str], Check]] = []
 
 
 def claim(*patterns: str) -> Callable[[Check], Check]:
+    """Registers the decorated function as the check for all text that matches one of `patterns`."""
     def register(check: Check) -> Check:
         CLAIMS.extend((re.compile(pattern, re.MULTILINE), check) for pattern in patterns)
         return check

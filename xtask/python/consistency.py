@@ -8,10 +8,10 @@ from typing import Any
 
 from truth import TOLERANCE_US, Server, scalars
 
-# A statement, and whether it is true.
+# Pairs of a statement and whether it is true.
 Judged = Iterator[tuple[str, bool]]
 SECONDS = r"(\d+\.\d+) s"
-# In each of these, the second time cannot come before the first.
+# In each of these patterns, the second time cannot come before the first.
 SEQUENCES = [
     rf"since {SECONDS}[^\n]*\n(?:[^\n]* )?since then[^\n]*? at {SECONDS}",
     rf"sent at {SECONDS}\n[^\n]* answered [^\n]* at {SECONDS}",
@@ -48,13 +48,14 @@ def picture(failure: dict[str, Any], drawn: list[dict[str, Any]], servers: dict[
         for label in (it for it in own if it["name"] == "label" and server.states):
             if (is_true := is_true_label(label["value"], label["at_us"], server)) is not None:
                 yield f"the picture of {name}: {label['value']}", is_true
-        # A service asks its Raft too, and the test does not see that answer.
+        # Check the roles only in labs 2 and 5. In the others, a service also asks its Raft for the
+        # role, and the test does not see that answer.
         if failure["test"].startswith(("2", "5")):
             yield from roles(name, [(it["at_us"], it["value"]) for it in own if it["name"] == "role"], server)
 
 
 def roles(name: str, drawn: list[tuple[int, str]], server: Server) -> Judged:
-    """A picture infers the roles, but it must agree with the server whenever the test has asked."""
+    """A picture infers the roles. It must not show a leader when the server told the test that it is none."""
     for at, answer in server.messages["told"]:
         before = [role for since, role in drawn if since < at]
         around = before[-1:] + [role for since, role in drawn if at <= since <= at + TOLERANCE_US]
@@ -63,7 +64,7 @@ def roles(name: str, drawn: list[tuple[int, str]], server: Server) -> Judged:
 
 
 def is_true_label(label: str, at_us: int, server: Server) -> bool | None:
-    """`None` for a label that the probes cannot judge."""
+    """Whether a label in the picture is true, or `None` if the probes cannot judge it."""
     if match := re.match(r"leads term (\d+): (\d+) of (\d+) votes", label):
         term, votes, voters = map(int, match.groups())
         answers = [value for at, value in server.messages["voters"] if at <= at_us]

@@ -1,4 +1,4 @@
-"""Measures whether the first cause leads to a bug in other code than the reference."""
+"""Measures whether the first cause in a report leads to the bug, in solutions other than the reference."""
 
 import json
 import random
@@ -16,9 +16,9 @@ from figures import publish
 from gradings import Case, Failure, grade, named_rules
 from solutions import OTHERS, ROOT, Bug, crate_of, read_bugs, read_toml, solution, write
 
-# The bugs of each kind: written ones, and those of `cargo mutants`.
+# The number of bugs of each kind: written ones, and those that `cargo mutants` generates.
 COUNT = 30
-# The first was used to choose the clues. No generated bug is in both.
+# The set `tuning` was used to develop the diagnosis. No generated bug is in both sets.
 SETS = ["tuning", "held-out"]
 LABELS = Path("selftest/reports/labels.toml")
 FUNCTION = re.compile(r"^( *)(?:pub\S* )?(?:const )?fn \w+")
@@ -36,7 +36,7 @@ def list_generated(name: str) -> list[Bug]:
     labels = read_toml(ROOT / LABELS)
     bugs = []
     for mutant in json.loads(listed):
-        # Its own name has spaces and slashes.
+        # Hash the name from `cargo mutants`, which has spaces and slashes.
         short = f"{name}-{zlib.crc32(mutant['name'].encode()):08x}"
         bugs.append(Bug(short, name, labels.get(short, []), [replacement(mutant, sources[mutant["file"]])]))
     return bugs
@@ -52,7 +52,10 @@ def replacement(mutant: dict[str, Any], text: str) -> dict[str, str]:
 
 
 def function_around(lines: list[str], at: int) -> range:
-    """The places of the lines of the function with this line, in formatted code. Outside one, only `at`."""
+    """The line indexes of the function that contains line `at`, or only `at` if there is none.
+
+    The code must be formatted, because the closing brace is found by its indentation.
+    """
     for first in range(at, -1, -1):
         if head := FUNCTION.match(lines[first]):
             ends = (it for it in range(first, len(lines)) if lines[it] == head[1] + "}")
@@ -113,7 +116,11 @@ def diff(case: Case) -> str:
 
 
 def require_labels(cases: list[Case], labels: dict[str, list[str]]) -> None:
-    """Any edit of a solution can change the draw. A bug without a label would count against its report."""
+    """Exits if a bug has no label with its rules, because the bug would then count against its
+    report.
+
+    Any edit of a solution can change which bugs are drawn.
+    """
     if missing := [case for case in cases if case.name not in labels]:
         changes = "\n".join(f"{case.name}\n{diff(case)}" for case in missing)
         raise SystemExit(f"{changes}\nadd the rules of these bugs to {LABELS}; the same command continues")

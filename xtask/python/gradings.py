@@ -45,7 +45,7 @@ class Case:
         return changed(solution(self.bugs[0].solution), changes)
 
     def report(self) -> Report | None:
-        """The result of `grade`. There is none if the code does not compile."""
+        """The report that `grade` wrote, or `None` if the code does not compile."""
         file = FOLDER / self.scope / "reports" / f"{self.name}.json"
         return json.loads(file.read_text(encoding="utf-8")) if file.exists() else None
 
@@ -62,7 +62,10 @@ def grade(cases: list[Case], effort: tuple[str, ...] = ("--trials", "5")) -> Non
 
 
 def run_mutants(mutants: dict[str, Sources], folder: Path, flags: list[str]) -> int:
-    """Writes their reports below `folder`. Returns 1 if one passes all tests, 5 if one does not compile, or 0."""
+    """Grades the mutants, and writes their reports below `folder`.
+
+    Returns 1 if a mutant passes all tests, 5 if one does not compile, and otherwise 0.
+    """
     folder.mkdir(parents=True, exist_ok=True)
     with tempfile.TemporaryDirectory() as parent, open(folder / "output.txt", "w", encoding="utf-8") as output:
         for name, sources in mutants.items():
@@ -75,5 +78,5 @@ def run_mutants(mutants: dict[str, Sources], folder: Path, flags: list[str]) -> 
 
 
 def named_rules(failure: Failure) -> set[str]:
-    """The rule of the first line, and the first guess."""
+    """The rules that a failure names in its first line and as its first guess."""
     return {rule["id"] for rule in [failure["broken"], *failure["guesses"][:1]] if rule}

@@ -1,4 +1,7 @@
-"""Measures whether a harmless habit hides a harmful bug in the same solution."""
+"""Measures whether a harmless habit hides a harmful bug in the same solution.
+
+A habit is a variant from selftest/variants/harmless.toml: it bends a rule, but does no harm.
+"""
 
 from gradings import Case, Failure, grade
 from several import print_share, report_of
@@ -32,12 +35,16 @@ def first_example(case: Case) -> Failure | None:
 
 
 def main_rule(failure: Failure) -> str | None:
-    """The rule of the first line, or else the first guess."""
+    """The rule that a failure names in its first line, or else as its first guess."""
     return next((rule["id"] for rule in [failure["broken"], *failure["guesses"][:1]] if rule), None)
 
 
 def shows_mutant_first(pair: Case) -> bool:
-    """Whether the first cause is not minor, and names a rule of the mutant or of its first cause alone."""
+    """Whether the report lists the mutant's cause first.
+
+    That cause must not be minor. It must name one of the mutant's rules, or the rule that comes
+    first when the mutant is graded alone.
+    """
     example = first_example(pair)
     own = first_example(alone(pair))
     if example is None or "minor" in example or (rule := main_rule(example)) is None:

@@ -1,4 +1,4 @@
-"""The claims that reasons and trails make about the past of a server, each with its check against the truth."""
+"""The claims that trails and the reasons for guesses make about a server's past, each with its check."""
 
 from claims import INDEX, SERVER, SET, TERM, TIME, VOTERS, Match, claim, is_quorum, number, sets_in, time_us
 from truth import TOLERANCE_US, Request, Server, scalars
@@ -86,7 +86,7 @@ def has_refused(server: Server, _: Match) -> bool:
 
 @claim(rf"^expected {SERVER} to start an election[^\n]*\n[^\n]*candidates with older logs")
 def has_refused_last_candidate(server: Server, _: Match) -> bool:
-    """The hint of this failure speaks of a refused vote."""
+    """This failure's hint claims that the server refused a vote."""
     return not server.exchanges[-1].is_accepted
 
 

@@ -1,4 +1,4 @@
-"""Measures the causes of reports about several bugs at once."""
+"""Measures whether a report lists a cause for each bug, if a solution has several bugs at once."""
 
 import random
 from itertools import combinations, islice
@@ -8,8 +8,8 @@ from figures import publish
 from gradings import Case, Failure, Report, grade, named_rules
 from solutions import DoesNotFit, Bug, catalogue
 
-# The crates of one grading, the mutants that are drawn from them, and their pairs and triples.
-# Each mutant is in several combinations, because it must also be graded alone.
+# Each plan has the crates to grade, and the numbers of mutants, pairs and triples to draw from
+# them. Each mutant is reused in several combinations, because it must also be graded alone.
 PLANS = [
     ({"raft"}, 20, 24, 6),
     ({"kvraft"}, 7, 8, 2),
@@ -21,7 +21,7 @@ PLANS = [
 
 
 def draw_mutants(crates: set[str], count: int, dice: random.Random) -> list[Bug]:
-    """Equally many for each crate, all of different rules."""
+    """Draws the same number of mutants for each crate, all of different rules."""
     drawn: list[Bug] = []
     for crate in sorted(crates):
         own = [it for it in catalogue() if it.crates == {crate}]
@@ -31,7 +31,7 @@ def draw_mutants(crates: set[str], count: int, dice: random.Random) -> list[Bug]
 
 
 def combine(mutants: list[Bug], crates: set[str], size: int, count: int, dice: random.Random) -> list[Case]:
-    """Up to `count` combinations that change all of these crates, and compile."""
+    """Up to `count` combinations of `size` mutants that change all these crates, compile, and fail."""
     cases = [Case(list(it), crates) for it in combinations(mutants, size)]
     dice.shuffle(cases)
     fitting = filter(fits, cases)
@@ -63,13 +63,17 @@ def report_of(case: Case) -> Report:
 
 
 def likeness(example: Failure, alone: Report, rules: list[str]) -> tuple[bool, bool, bool]:
-    """Whether a mutant alone has the symptom of `example` in that test, has its rule, and has it in any test."""
+    """Scores how well a mutant explains the failure `example`. `alone` is the mutant's own report.
+
+    The strongest evidence comes first: the mutant has the same symptom in the same test; the
+    failure names one of its rules; it has the same symptom in any test.
+    """
     tests = [it["failure"]["test"] for it in alone["failures"] if it["failure"]["symptom"] == example["symptom"]]
     return example["test"] in tests, bool(named_rules(example) & set(rules)), bool(tests)
 
 
 def behind(example: Failure, case: Case) -> Bug | None:
-    """The bug that a failure shows."""
+    """The bug of `case` that best explains the failure, or `None` if none does."""
     found = [(likeness(example, report_of(Case([it], case.crates)), it.rules), it) for it in case.bugs]
     best, bug = max(found, key=lambda it: it[0])
     return bug if any(best) else None
@@ -91,7 +95,7 @@ def print_share(what: str, cases: list[Case], results: list[bool]) -> None:
 
 
 def draw(seed: int) -> tuple[list[Case], list[Case], list[Case]]:
-    """Graded single mutants, pairs and triples."""
+    """Draws and grades single mutants, pairs and triples."""
     dice = random.Random(seed)
     singles = []
     pairs = []

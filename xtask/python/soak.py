@@ -13,7 +13,7 @@ FOLDER = ROOT / "target/soak"
 
 
 def names_for(tests: list[str]) -> list[str]:
-    """The solutions that have all parts in these arguments."""
+    """The solutions that implement all parts that these arguments name."""
     parts = {test.partition("::")[0] for test in tests}
     if "5C" in parts or {"5R", "5R::changes"} & set(tests):
         return ["extended", "joint", "5C"]
@@ -37,7 +37,7 @@ def main() -> int:
     write_class(names, FOLDER / "class")
     flags = ["--clock", "virtual", "--profile", "release", "--out", str(FOLDER / "results")]
     code = subprocess.run(["./grade.sh", str(FOLDER / "class"), *sys.argv[1:], *flags], cwd=ROOT).returncode
-    if code not in (0, 1, 2):  # The other codes are no verdicts.
+    if code not in (0, 1, 2):  # Other exit codes are errors, not verdicts.
         return code
 
     run_count = blamed_count = 0

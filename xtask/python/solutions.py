@@ -18,7 +18,7 @@ OTHERS = ["deadlines", *(it["name"] for it in IMPLEMENTATIONS if not it.get("lib
 
 # The text of each file, by its path in a submission.
 Sources = dict[str, str]
-# The fields `file`, `find` and `replace`, as in the catalogue.
+# One replacement, with the fields `file`, `find` and `replace`, as in the catalogue of mutants.
 Change = dict[str, str]
 
 
@@ -78,7 +78,10 @@ def after_deadlines(*names: str) -> Sources:
 
 
 def solution(name: str) -> Sources:
-    """`reference`, one of OTHERS, or one of lab 5. It has only the crates that are its own."""
+    """The sources of a solution: `reference`, one of OTHERS, or a solution of lab 5.
+
+    The result has only the crates that the solution implements itself.
+    """
     if name == "reference":
         return read_crates(ROOT)
     if name == "deadlines":
@@ -94,7 +97,7 @@ def solution(name: str) -> Sources:
 
 
 def with_all_crates(name: str) -> Sources:
-    """The reference stands in for the crates that the solution lacks."""
+    """The sources of a solution, with the reference's crates in place of those that it lacks."""
     own = solution(name)
     crates = {crate_of(file) for file in own}
     return own | {file: text for file, text in solution("reference").items() if crate_of(file) not in crates}

@@ -5,7 +5,7 @@ import unittest
 from audit import REASONS_MIN, SENTENCES_MIN, Audit
 from truth import is_printed_as
 
-# Server 0 refuses one candidate of term 2 and votes for another. Then it stands for election itself.
+# Server 0 refuses one candidate of term 2 and votes for another. Then it starts an election itself.
 RUN = [
     (1000, "exchange", '(("vote", 2, 1, 0, 0, 0), 2, false)'),
     (5000, "request", "RequestVoteArgs { term: 2, candidate_id: 2 }"),

@@ -1,4 +1,7 @@
-"""The real states and messages of the servers in one run, as selftest/reports/probes.toml shows them."""
+"""The audit's ground truth: the real states and messages of the servers in one run.
+
+The probes in selftest/reports/probes.toml patch each mutant so that it records these values.
+"""
 
 import re
 from collections import defaultdict
@@ -28,7 +31,8 @@ class Exchange:
     method: str
     term: int
     sender: int
-    # The candidate's last index, or the previous index; and the last index of the entries.
+    # For AppendEntries, the previous index and the index of the last entry. For a vote, both are
+    # the candidate's last index.
     first: int
     last: int
     commit: int
@@ -63,7 +67,7 @@ def parse_exchange(value: str) -> Exchange:
 
 
 def is_printed_as(real: str, printed: str) -> bool:
-    """Whether both have the same numbers and booleans, except in the parts that one of them leaves out."""
+    """Whether both values have the same numbers and booleans, apart from parts that either one elides."""
     printed = re.sub(r"entries: (?:<(\d+) items?>|\[\])", lambda it: it[1] or "0", printed)
     pieces = re.split(r"<\d+ \w+>|\w*\.\.\.", printed)
     known = ["".join(f"{it} " for it in scalars(piece)) for piece in pieces]
@@ -100,14 +104,15 @@ class Server:
         return max((it.term for it in self.states if it.role == "Leader"), default=0)
 
     def vote_count(self, term: int) -> int:
-        """The number of peers that have granted it their vote."""
+        """The number of peers that have granted this server their vote in `term`."""
         wanted = ("vote", term, self.number, True)
         return sum(any((it.method, it.term, it.sender, it.is_accepted) == wanted for it in peer.exchanges) for peer in self.peers())
 
     def values(self, name: str, at_us: int | None = None) -> list[str]:
         values = self.messages[name]
         if at_us is not None:
-            # A repeated message is no change, so the last earlier one counts too.
+            # A probe records only changes, so a repeated message has no entry. The last earlier
+            # value therefore counts too.
             earlier = [it for it in values if it[0] < at_us - TOLERANCE_US]
             values = earlier[-1:] + [it for it in values if abs(it[0] - at_us) <= TOLERANCE_US]
         return [value for _, value in values]

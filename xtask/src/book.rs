@@ -18,7 +18,8 @@ const SUMMARY: &str = "docs/SUMMARY.md";
 /// The mutant whose failure the README shows.
 const EXAMPLE: &str = "C1a";
 const EXAMPLE_MARK: &str = "<!-- the built manual links to the interactive page here -->";
-/// The place of the page `GUIDE_FILE` in the table of contents. A checkout lacks that page.
+/// Marks the place for `GUIDE_FILE` in the table of contents. That page is generated, so a checkout
+/// lacks it.
 const GUIDE_MARK: &str = "<!-- the built manual lists the generated page of common bugs here -->";
 
 pub(crate) fn build(sh: &Shell) -> Result<()> {
@@ -66,7 +67,8 @@ fn summary_from_root(sh: &Shell) -> Result<String> {
     Ok(sh.read_file(SUMMARY)?.replace("](", "](docs/").replace("](docs/../", "]("))
 }
 
-/// Links to other sites are not checked, because they would make CI depend on the network.
+/// The command that checks the links in these files. It skips links to other sites, because they
+/// would make CI depend on the network.
 fn link_check(sh: &Shell, patterns: impl IntoIterator<Item: AsRef<OsStr>>) -> Cmd<'_> {
     cmd!(sh, "lychee --offline --include-fragments --no-ignore --no-progress {patterns...}")
 }

@@ -1,4 +1,5 @@
-//! Reads the results of the grader from its JSON. Its tables and totals are for people.
+//! Reads the grader's results from its JSON files. Its printed tables and totals are meant for
+//! people.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
@@ -24,7 +25,7 @@ pub(crate) fn passed_points(sh: &Shell, grade: Cmd<'_>) -> Result<String> {
     Ok(format!("{points} of {points_max} points"))
 }
 
-/// The runs of a stress run. The log may have a run several times, but it counts once.
+/// The log of `./grade.sh stress`. A run that appears in it several times counts once.
 #[derive(Debug, Default)]
 pub(crate) struct StressLog {
     /// The tests and seeds of each verdict.
@@ -43,14 +44,15 @@ enum Line {
         verdict: String,
         failure: Option<Value>,
     },
-    /// The first seed, the last one and the step of each range.
+    /// Passed runs, as ranges of seeds for each test. A range is the first seed, the last seed and
+    /// the step.
     Passed {
         seeds: BTreeMap<String, Vec<(u64, u64, usize)>>,
     },
 }
 
 impl StressLog {
-    /// `folder` is the `--out` of the run.
+    /// Reads the log in `folder`, which was the `--out` of the stress command.
     pub(crate) fn read(sh: &Shell, folder: impl AsRef<Path>) -> Result<Self> {
         let file = folder.as_ref().join("runs.jsonl");
         Self::parse(&sh.read_file(&file)?)

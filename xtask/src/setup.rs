@@ -48,14 +48,15 @@ pub(crate) enum Tool {
     NodeModules,
     CargoMutants,
     Nightly,
-    /// The kernel starts AArch64 programs in qemu, also those that start themselves again.
+    /// The binfmt entry that makes the kernel run AArch64 programs in qemu, even when a program
+    /// starts itself again.
     Binfmt,
 }
 
 pub(crate) const ACTIONLINT: Tool = Tool::Conda("actionlint");
 pub(crate) const NEXTEST: Tool = Tool::Conda("cargo-nextest");
 pub(crate) const OLDEST_GO: Tool = Tool::Go("1.22");
-/// The newest one on conda-forge, which can be behind the newest that the runner supports.
+/// The newest Go on conda-forge, which may be older than the newest that the runner supports.
 pub(crate) const NEWEST_GO: Tool = Tool::Go("1.26");
 pub(crate) const PERF: Tool = Tool::Program("perf", "linux-perf");
 pub(crate) const TIME: Tool = Tool::Program("time", "time");
@@ -95,7 +96,8 @@ const FOR_PLATFORMS: &[Tool] = &[
     OLDEST_RUST,
 ];
 
-/// Another version would draw other mutants, which have no labels.
+/// The pinned version of cargo-mutants. Another version would generate different mutants, for which
+/// `selftest/reports/labels.toml` has no labels.
 const CARGO_MUTANTS: &str = "27.1.0";
 const BINFMT: &str = "/proc/sys/fs/binfmt_misc";
 const NPM_LOCK: &str = "xtask/js/package-lock.json";
@@ -226,7 +228,7 @@ impl Tool {
                 if !sh.path_exists(format!("{BINFMT}/register")) {
                     cmd!(sh, "{sudo} mount -t binfmt_misc binfmt_misc {BINFMT}").run()?;
                 }
-                // With systemd, the package of qemu has just registered itself.
+                // Check again: under systemd, installing qemu's package has already registered it.
                 if !self.is_installed(sh) {
                     let entry = sh.read_file("/usr/lib/binfmt.d/qemu-aarch64.conf")?;
                     cmd!(sh, "{sudo} tee {BINFMT}/register").stdin(entry).run()?;

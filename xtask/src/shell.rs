@@ -1,4 +1,4 @@
-//! Runs commands in the project, and checks how they end.
+//! Runs commands in the project, and checks their exit codes and output.
 
 use std::env;
 use std::io::Read;
@@ -13,7 +13,8 @@ use xshell::{Cmd, Shell};
 /// The exit codes with which the grader gives a verdict: passed, failed and inconclusive.
 pub(crate) const VERDICTS: &[i32] = &[0, 1, 2];
 
-/// The project's root. Cargo keeps the build of a folder that has moved, so its variable wins.
+/// The project's root. The variable that cargo sets at run time wins over the compiled-in path,
+/// because cargo reuses the build after the folder has moved.
 pub(crate) fn root() -> PathBuf {
     let package = env::var_os("CARGO_MANIFEST_DIR").unwrap_or(env!("CARGO_MANIFEST_DIR").into());
     let mut root = PathBuf::from(package);
@@ -77,11 +78,12 @@ pub(crate) fn tail(text: &str) -> String {
     lines[lines.len().saturating_sub(40)..].join("\n")
 }
 
-/// For commands that may, or must, end with another exit code than 0.
+/// Runs commands that may, or must, exit with a code other than 0.
 pub(crate) trait ExitCodes {
     fn run_expecting(self, codes: &[i32]) -> Result<()>;
 
-    /// Returns stdout and stderr together. Only an error shows them.
+    /// Returns stdout and stderr together. Their last lines are printed only if the exit code is
+    /// unexpected.
     fn read_expecting(self, codes: &[i32]) -> Result<String>;
 }
 

@@ -29,7 +29,7 @@ pub(crate) fn help<F>(steps: &[Step<F>]) -> String {
     format!("Steps:{}", list(steps.iter()))
 }
 
-/// A line for each step, after a line break.
+/// Lists the steps with their descriptions, one to a line. Each line begins with a line break.
 pub(crate) fn list<'a, F: 'a>(steps: impl Iterator<Item = &'a Step<F>> + Clone) -> String {
     let width = steps.clone().map(|step| step.name.len()).max().unwrap_or_default();
     steps.map(|step| format!("\n  {:width$}  {}", step.name, step.about)).collect()

@@ -1,4 +1,4 @@
-//! Copies of the project that reuse its build.
+//! Makes copies of the project that reuse its build.
 
 use std::fs;
 use std::path::Path;
@@ -17,7 +17,8 @@ pub(crate) fn files(sh: &Shell, pathspecs: &[&str]) -> Result<Vec<String>> {
     Ok(list.split_terminator('\0').filter(|it| sh.path_exists(it)).map(str::to_owned).collect())
 }
 
-/// Copies files of the project with their exact times, so that cargo knows what is built.
+/// Copies files of the project with their exact modification times, so that cargo does not build
+/// them again.
 pub(crate) fn copy(sh: &Shell, pathspecs: &[&str], to: &Path) -> Result<()> {
     let list = files(sh, pathspecs)?.join("\0");
     sh.create_dir(to)?;
@@ -32,7 +33,7 @@ pub fn project_files(pathspecs: &[&str]) -> Result<Vec<String>> {
     files(&shell::new()?, pathspecs)
 }
 
-/// Copies all those files, with their exact times.
+/// Copies all files of the project, committed or not, with their exact modification times.
 ///
 /// # Errors
 /// If the project is no git repository, or a file cannot be copied.
@@ -49,7 +50,8 @@ pub fn share_build(workspace: &Path) -> Result<()> {
     share(&shell::new()?, workspace)
 }
 
-/// Does the same for a hand-out. Its harness is in another folder, so cargo would not take the project's.
+/// Like `share_build`, for a hand-out. A hand-out has the harness in another folder, so cargo would
+/// not reuse the project's build. This shares the build of another hand-out instead.
 ///
 /// # Errors
 /// If the project is not built, or the hand-out does not compile.
@@ -81,6 +83,7 @@ fn build_hand_out(project: &Shell, lab: &Shell) -> Result<()> {
     Ok(cmd!(lab, "cargo build --quiet -p lab-tests -p grader").quiet().run()?)
 }
 
+/// Copies or links the debug build of `built` into the target folder of `workspace`.
 fn share(built: &Shell, workspace: &Path) -> Result<()> {
     let sh = built.clone();
     let deps = sh.create_dir(workspace.join("target/debug/deps"))?;
@@ -90,7 +93,7 @@ fn share(built: &Shell, workspace: &Path) -> Result<()> {
         let name = file.file_name().unwrap_or_default().to_string_lossy();
         let is_library = [".rlib", ".rmeta", ".so"].iter().any(|it| name.ends_with(it));
         let is_program = ["raftlab-", "lab_serve-", "xtask-"].iter().any(|it| name.starts_with(it));
-        // Cargo replaces a library, and never writes into one, so a link is safe.
+        // Cargo replaces a library, and never writes into one, so a hard link is safe.
         if is_program || (is_library && fs::hard_link(&file, deps.join(&*name)).is_err()) {
             copied.push(format!("deps/{name}"));
         }

@@ -1,5 +1,6 @@
-// The checks of an open picture. Each one yields a message for each problem that it finds.
-// They use the mouse and the keyboard, but read the page's variables, because a long story is drawn only in part.
+// Checks a picture that is open in the browser. Each check yields a message for each problem. The
+// checks use the mouse and the keyboard. They also read the page's variables, because the page
+// draws only a part of a long timeline.
 /* global ROW, laneNames, picture, shown, chosen, failure, whole */
 
 import { errors } from "playwright-core";

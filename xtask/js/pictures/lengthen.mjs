@@ -6,7 +6,8 @@ import path from "node:path";
 const DATA = /(?<=<script type="application\/json" id="picture">).*?(?=<\/script>)/s;
 
 /**
- * Writes a copy of a page that repeats its events until there are `count`, and then fails.
+ * Writes a copy of a picture in which the events repeat until there are `count`, followed by a
+ * failure.
  * @param {string} file
  * @param {number} count
  * @param {string} folder
@@ -37,7 +38,8 @@ function repeat(events, count) {
     const round = Math.floor(place / events.length);
     const event = events[place % events.length];
     const cause = event.cause === undefined ? undefined : event.cause + round * events.length;
-    // Repeated evidence would fold the story, and then even a page that draws everything first is fast.
+    // Drop `named_as`, which marks evidence. With repeated evidence the page would fold its
+    // timeline, and then even a page that draws everything first would be fast.
     return { ...event, named_as: undefined, cause, at: event.at + round * duration };
   });
 }

@@ -1,4 +1,4 @@
-//! The command line, and the stored list of the last release.
+//! The command line of `cargo xtask api`, and the stored API listing of the last release.
 
 use anyhow::{Result, ensure};
 use xshell::{Shell, cmd};
@@ -7,7 +7,8 @@ use super::rustdoc::Crates;
 use super::{Api, listing, rules};
 use crate::shell;
 
-/// It is no snapshot, so that no command accepts a change.
+/// The API listing of the last release. It is deliberately not a snapshot test, so no command can
+/// accept a change.
 const RELEASED: &str = "grader/tests/releases/api.txt";
 
 #[derive(clap::Args)]
@@ -65,7 +66,8 @@ fn read_commit(sh: &Shell, commit: &str) -> Result<Crates> {
     Crates::read(&checkout)
 }
 
-/// A line has the key of an item, and then a tab and its signature, if it has one.
+/// Formats a listing. Each line has the key of an item, and then a tab and its signature, if it has
+/// one.
 fn to_text(api: &Api) -> String {
     let line = |(key, signature)| format!("{key}\t{signature}").trim_end().to_owned() + "\n";
     api.iter().map(line).collect()

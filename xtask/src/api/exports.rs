@@ -18,11 +18,11 @@ pub(super) struct Export<'a> {
 
 pub(super) struct Exports<'a> {
     pub(super) crates: &'a Crates,
-    /// The exports of the students' crates, and the documented ones of the crates for tests.
+    /// All exports of the students' crates, and the documented exports of `TEST_CRATES`.
     pub(super) stable: Vec<Export<'a>>,
     /// The documented paths of each item, with the preferred one first.
     paths: HashMap<Definition<'a>, Vec<String>>,
-    /// The types for which a type alias has a path.
+    /// The types that a program can name through a public type alias.
     aliased: HashSet<Definition<'a>>,
     released: &'a Api,
 }
@@ -37,7 +37,7 @@ impl<'a> Exports<'a> {
             released,
         };
         for name in STUDENT_CRATES.into_iter().chain(TEST_CRATES).chain(HOST_CRATES) {
-            // The comparison reports each item of a crate that is gone.
+            // Skip a crate that no longer exists. The comparison then reports its items as lost.
             let Some(docs) = crates.get(name) else { continue };
             let mut walk = Walk { crates, found: Vec::new(), ancestors: Vec::new() };
             walk.add_glob(name, docs, docs.root, false)?;
@@ -66,15 +66,15 @@ impl<'a> Exports<'a> {
         Ok(())
     }
 
-    /// Whether a program can write the name of this type, as a literal or a pattern needs it.
+    /// Whether a program can write the name of this type, which a literal or a pattern requires.
     pub(super) fn is_nameable(&self, definition: Definition<'_>) -> bool {
         !self.crates.is_own(definition)
             || self.paths.contains_key(&definition)
             || self.aliased.contains(&definition)
     }
 
-    /// The name of an item in all signatures. It is a released path if there is one, so that a move or
-    /// a further path changes no signature.
+    /// The name that all signatures use for this item. A released path is preferred, so that moving
+    /// or re-exporting the item changes no signature.
     pub(super) fn name(&self, definition: Definition<'_>) -> String {
         if !self.crates.is_own(definition) {
             return outside_name(definition);
@@ -87,7 +87,8 @@ impl<'a> Exports<'a> {
     }
 }
 
-/// Libraries move items between private modules. In std, the first module tells `io::Error` from `fmt::Error`.
+/// The name of an item from an outside crate. It omits the modules, because libraries move items
+/// between private ones. For std it keeps the first module, to tell `io::Error` from `fmt::Error`.
 fn outside_name(definition: Definition<'_>) -> String {
     let name = definition.name();
     match definition.path {
@@ -127,7 +128,7 @@ impl<'a> Walk<'a> {
     }
 
     fn add_glob(&mut self, path: &str, docs: &'a Crate, parent: Id, hidden: bool) -> Result<()> {
-        // A private module has no path, so the crate's own items come first.
+        // Rustdoc records no path for a private module, so look in the crate's own index first.
         if let Some(item) = docs.index.get(&parent).filter(|item| item.crate_id == 0) {
             return self.add_members(path, docs, item, hidden);
         }

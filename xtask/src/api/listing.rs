@@ -14,14 +14,15 @@ use super::printer::{Printer, keyword, spaced};
 use super::rustdoc::{self, Crates, Definition, is_hidden, items, kind_name};
 use super::{Api, OPEN, STUDENT_CRATES, renames};
 
-/// `docs/stability.md` tells programs not to write all fields of these types.
+/// These structs may gain fields, because `docs/stability.md` tells programs not to list all their
+/// fields.
 const MAY_GAIN_FIELDS: [&str; 4] = [
     "lab_harness::Test",
     "lab_harness::cluster::KvSetup",
     "lab_harness::cluster::ShardedSetup",
     "lab_harness::rules::Violation",
 ];
-/// The compiler implements further traits by itself, and they differ between its versions.
+/// The auto traits to compare. The compiler has others, but they differ between its versions.
 const AUTO_TRAITS: [&str; 2] = ["Send", "Sync"];
 const UNSTABLE_TRAITS: [&str; 2] = ["StructuralPartialEq", "TrivialClone"];
 
@@ -35,7 +36,8 @@ pub(super) fn list(crates: &Crates, released: &Api) -> Result<Api> {
         if export.is_hidden {
             api.insert(key, String::new());
         } else {
-            // The item's own line replaces this one, unless the path is a further name.
+            // The item's real signature overwrites this entry below, unless the path is only an
+            // additional name for the item.
             api.insert(key, format!("= {}", exports.name(export.definition)));
             pending.borrow_mut().push(export.definition);
         }
@@ -63,7 +65,8 @@ pub(super) fn list(crates: &Crates, released: &Api) -> Result<Api> {
 struct Lister<'a, 'b> {
     api: &'b mut Api,
     printer: Printer<'a, 'b>,
-    /// Without its name, a program can only read the fields of a value and call its methods.
+    /// Whether a program can name the item. If not, the program can only read the fields of a value
+    /// and call its methods.
     is_nameable: bool,
 }
 
@@ -136,7 +139,8 @@ impl<'a> Lister<'a, '_> {
         Ok(spaced([self.printer.generics(&details.generics), names]))
     }
 
-    /// The names that a literal or a pattern must have. A further one would break it.
+    /// Lists the fields or variants that a literal or an exhaustive pattern must name, because
+    /// adding one would break such code. Returns `OPEN` if the type may gain members.
     fn members<'n>(
         &self,
         item: &Item,
@@ -164,7 +168,7 @@ impl<'a> Lister<'a, '_> {
         if details.is_dyn_compatible {
             self.api.insert(format!("{path} dyn"), String::new());
         }
-        // The lab's own types list their implementations themselves.
+        // List only the implementations for outside types. The others are listed with their type.
         for block in self.impls(&details.implementations) {
             if !matches!(&block.for_, Type::ResolvedPath(type_) if self.is_own(type_.id)) {
                 self.add_trait_impl(path, block);
@@ -183,7 +187,8 @@ impl<'a> Lister<'a, '_> {
         definition.is_some_and(|it| self.printer.exports.crates.is_own(it))
     }
 
-    /// Leaves out the copies of a blanket implementation that rustdoc gives to each type.
+    /// The documented `impl` blocks among `ids`, without negative ones, and without the copies of
+    /// blanket implementations that rustdoc adds to each type.
     fn impls(&self, ids: &'a [Id]) -> Vec<&'a Impl> {
         let documented = items(self.printer.docs, ids).filter(|item| !is_hidden(item));
         let blocks = documented.filter_map(|item| match &item.inner {
@@ -234,7 +239,8 @@ impl<'a> Lister<'a, '_> {
         {
             return;
         }
-        // A program gets values of the associated types, but none of a type in `From<Type>`.
+        // Associated types become part of the API, because a program gets values of them. A type
+        // argument, as in `From<Type>`, does not, so its mention is discarded.
         let unfollowed = &RefCell::default();
         let head = Printer { mentioned: unfollowed, ..printer };
         let mut key = format!("{path} impl {}", head.path(trait_));
@@ -265,7 +271,8 @@ pub(super) fn is_for_students(path: &str) -> bool {
     path.split_once("::").is_some_and(|(name, _)| STUDENT_CRATES.contains(&name))
 }
 
-/// In the students' crates, even a hidden name can clash with one of a submission.
+/// Whether the listing includes this member. In the students' crates it includes hidden members
+/// too, because their names can clash with names in a submission.
 fn is_listed(path: &str, member: &Item) -> bool {
     !is_hidden(member) || is_for_students(path)
 }

@@ -20,17 +20,19 @@ use std::collections::BTreeMap;
 
 pub(crate) use command::{Args, check};
 
-/// The signature of each item. A key has the item's path, a space, and its kind.
+/// The signature of each item. A key consists of the item's path, a space, and its kind.
 type Api = BTreeMap<String, String>;
 
-/// All their public items are stable, and they get new ones only in `labapi::extensions`.
+/// The crates that students use. All their public items are stable, and new items may be added only
+/// in `labapi::extensions`.
 const STUDENT_CRATES: [&str; 4] = ["labapi", "labgob", "labrpc", "labrt"];
-/// Their documented items are stable.
+/// The crates that tests are written with. Their documented items are stable.
 const TEST_CRATES: [&str; 2] = ["lab_harness", "lab_tests"];
-/// Hidden tests can name their items. A type is stable if a stable signature has it.
+/// The host crates, whose items hidden tests can name. One of their types is stable only if a
+/// stable signature mentions it.
 const HOST_CRATES: [&str; 2] = ["labrt_host", "labrpc_host"];
 
-/// Begins the name of a type that is in a stable signature, but has no stable path.
+/// The prefix for the name of a type that appears in a stable signature, but has no stable path.
 const UNNAMEABLE: &str = "~";
-/// Ends the signature of a type that may gain fields or variants.
+/// The suffix for the signature of a type that may gain fields or variants.
 const OPEN: &str = "{ .. }";

@@ -16,7 +16,7 @@ use super::rustdoc::Definition;
 pub(super) struct Printer<'a, 'b> {
     pub(super) docs: &'a Crate,
     pub(super) exports: &'b Exports<'a>,
-    /// Gets each type and trait that a signature mentions.
+    /// Collects each type and trait that a signature mentions.
     pub(super) mentioned: &'b RefCell<Vec<Definition<'a>>>,
     /// The meaning of `Self`, inside an `impl`.
     pub(super) self_type: Option<&'a Type>,
@@ -65,13 +65,14 @@ impl Printer<'_, '_> {
         output.as_ref().map(|type_| format!(" -> {}", self.type_(type_))).unwrap_or_default()
     }
 
-    /// The parameters, and then all bounds. It does not matter where the source has a bound.
+    /// Prints the generic parameters, and then all bounds as one sorted `where` clause. Moving a
+    /// bound in the source therefore changes no signature.
     pub(super) fn generics(self, generics: &Generics) -> String {
         let mut parameters = Vec::new();
         let mut predicates = Vec::new();
         for GenericParamDef { name, kind } in &generics.params {
             match kind {
-                // The argument itself shows an `impl Trait`.
+                // This parameter stands for an `impl Trait`, which is printed with its argument.
                 GenericParamDefKind::Type { is_synthetic: true, .. } => {}
                 GenericParamDefKind::Type { bounds, default, .. } => {
                     let default = default.as_ref().map(|it| format!("= {}", self.type_(it)));
@@ -233,7 +234,7 @@ fn list(items: impl Iterator<Item = String>) -> String {
     items.collect::<Vec<_>>().join(", ")
 }
 
-/// The order of bounds has no meaning.
+/// Joins the bounds with `+`. They are sorted, because their order has no meaning.
 fn sum(bounds: impl Iterator<Item = String>) -> String {
     let mut bounds: Vec<String> = bounds.collect();
     bounds.sort();

@@ -5,10 +5,10 @@ use regex_lite::{Captures, Regex};
 
 use super::{Api, UNNAMEABLE};
 
-/// Gives each such type in `current` the name of the released type that it replaces in a signature.
+/// Renames each unnameable type in `current` to the released type that it replaces in a signature.
 pub(super) fn undo(released: &Api, mut current: Api) -> Result<Api> {
     let pattern = Regex::new(&format!(r"{UNNAMEABLE}\w+::\w+"))?;
-    // The members of a renamed type can lead to further ones.
+    // Repeat, because the members of a renamed type can mention further renamed types.
     while let Some((old, new)) = find(released, &current, &pattern) {
         let replace = |name: &Captures<'_>| if name[0] == new { old } else { &name[0] }.to_owned();
         let rename = |text: &str| pattern.replace_all(text, replace).into_owned();
@@ -17,7 +17,7 @@ pub(super) fn undo(released: &Api, mut current: Api) -> Result<Api> {
     Ok(current)
 }
 
-/// A name that is gone, and the new name in its place.
+/// Finds one rename: a released name that is gone, and the new name that took its place.
 fn find<'a>(released: &'a Api, current: &Api, pattern: &Regex) -> Option<(&'a str, String)> {
     for (key, old_signature) in released {
         let Some(new_signature) = current.get(key) else { continue };

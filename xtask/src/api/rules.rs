@@ -3,7 +3,7 @@
 use super::listing::is_for_students;
 use super::{Api, OPEN};
 
-/// A text for each forbidden difference. Its first line has the verdict and the item.
+/// A message for each forbidden difference. Its first line names the kind of change and the item.
 pub(super) fn violations(released: &Api, current: &Api) -> Vec<String> {
     let mut violations = Vec::new();
     for (key, old) in released {
@@ -28,8 +28,8 @@ fn is_compatible(old: &str, new: &str) -> bool {
     new == old || new.strip_prefix("const ") == Some(old)
 }
 
-/// A new name can break a submission that imports with a glob, and a new method can take a call away
-/// from the student's own.
+/// Whether the API may gain this item. The students' crates are restricted: a new name can break a
+/// submission that uses a glob import, and a new method can shadow a student's own method.
 fn may_be_added(key: &str, released: &Api) -> bool {
     let (path, kind) = key.split_once(' ').unwrap_or((key, ""));
     if !is_for_students(path) || kind.starts_with("impl ") || kind == "dyn" {

@@ -10,13 +10,14 @@ use xshell::{Shell, cmd};
 
 pub(super) const FLAGS: [&str; 3] =
     ["-Zunstable-options", "--output-format=json", "--document-hidden-items"];
-/// The JSON is unstable. Only rustdoc gets this variable: with it, cargo would build everything again.
+/// A script that runs rustdoc with `RUSTC_BOOTSTRAP`, which its unstable JSON output needs. Cargo
+/// itself must not get this variable, or it would build everything again.
 const WRAPPER: &str = "#!/bin/sh\nRUSTC_BOOTSTRAP=1 exec rustdoc \"$@\"\n";
 
 /// Identifies an item across crates. Each JSON file has IDs of its own.
 #[derive(Clone, Copy, PartialEq, Eq, Hash)]
 pub(super) struct Definition<'a> {
-    /// It begins with the crate, and includes private modules.
+    /// The path of the definition. It begins with the crate, and includes private modules.
     pub(super) path: &'a [String],
     pub(super) kind: ItemKind,
 }
@@ -121,7 +122,7 @@ impl Crates {
     }
 }
 
-/// `lab-tests`, and the members of the workspace that it always needs.
+/// The package `lab-tests`, and the workspace members that it depends on, except optional ones.
 fn framework(metadata: &Metadata) -> Vec<&Package> {
     let mut packages: Vec<&Package> = Vec::new();
     let mut pending = vec!["lab-tests"];
@@ -152,7 +153,7 @@ pub(super) fn is_hidden(item: &Item) -> bool {
     item.attrs.iter().any(|it| matches!(it, Attribute::Other(text) if text == "#[doc(hidden)]"))
 }
 
-/// The word for a kind in the JSON, such as `type_alias`.
+/// The name that rustdoc's JSON uses for a kind, such as `type_alias`.
 pub(super) fn kind_name(kind: ItemKind) -> String {
     serde_json::json!(kind).as_str().unwrap_or("item").to_owned()
 }

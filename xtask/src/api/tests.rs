@@ -1,6 +1,7 @@
-//! The changes that the check must accept, and those that it must name. Each case edits a small lab.
+//! Tests which changes the API check accepts, and which it reports. Each case edits a small lab.
 //!
-//! Rustdoc takes a second for any crate, so the cases of a list edit different items, and run at once.
+//! Rustdoc takes a second for any crate, so the cases of a list edit different items, and are
+//! applied together.
 
 use std::collections::BTreeSet;
 
@@ -12,7 +13,7 @@ use super::rustdoc::{Crates, FLAGS};
 use super::{Api, listing, rules};
 use crate::shell;
 
-/// Each comment marks a place for an addition.
+/// The name and the code of a fake crate. Each comment in the code marks a place for an addition.
 const STUDENT: (&str, &str) = (
     "labapi",
     "mod private {
@@ -110,7 +111,7 @@ fn read(sh: &Shell, released: &Api) -> Result<Api> {
     listing::list(&crates, released)
 }
 
-/// A text of a crate's code, its replacement, and the expected violations.
+/// A piece of a crate's code, its replacement, and the expected violations.
 type Case = (&'static str, &'static str, &'static str);
 
 struct Lab {

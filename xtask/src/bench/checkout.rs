@@ -34,7 +34,7 @@ pub(super) fn lab5(bench: &mut Bench<'_>) -> Result<()> {
         let flags = format!("--profile release --out {folder}/results");
         cpu_seconds(sh, &format!("./grade.sh {folder}/solution-{name} {arguments} {flags}"))
     };
-    // An instructor builds the framework once for all submissions, so that is not measured.
+    // Build the framework first, unmeasured: an instructor builds it once for all submissions.
     grade("reference", "2A --clock virtual --runs 1")?;
     let lab2 = grade("reference", "2A 2B 2C 2D 2X 2R")?;
     grade("extended", "5A --clock virtual --runs 1")?;
@@ -43,7 +43,7 @@ pub(super) fn lab5(bench: &mut Bench<'_>) -> Result<()> {
     Ok(())
 }
 
-/// A line of the checker's benchmark.
+/// A line of JSON from the benchmark of the linearizability checker.
 #[derive(Deserialize)]
 #[serde(untagged)]
 enum CheckerLine {

@@ -38,14 +38,14 @@ pub(super) struct Sample {
     pub(super) median_ms: f64,
     pub(super) p99_ms: f64,
     pub(super) errors: u64,
-    /// The sum over all servers.
+    /// The CPU time, summed over all servers.
     #[serde(skip)]
     pub(super) cpu_ms: f64,
 }
 
-/// Its servers end when it is dropped.
+/// A running cluster. Dropping it kills its servers.
 pub(super) struct Cluster<'a> {
-    /// In the folder with the data and the logs.
+    /// A shell in the folder with the servers' data and logs.
     sh: Shell,
     service: &'a Service,
     peer_ports: Vec<String>,
@@ -80,7 +80,7 @@ impl<'a> Cluster<'a> {
 
     fn kill(&mut self) {
         for mut server in self.servers.drain(..) {
-            // It may have ended already.
+            // The server may have exited already.
             let _ = server.kill();
             let _ = server.wait();
         }
@@ -123,7 +123,8 @@ impl<'a> Cluster<'a> {
         bail!("no server leads; see the logs in {}", self.sh.current_dir().display())
     }
 
-    /// Writes 16 bytes to one key, again and again.
+    /// Measures the cluster while `wrk` writes 16 bytes to one key, again and again, for three
+    /// seconds.
     pub(super) fn load(&self, connections: u32) -> Result<Sample> {
         let (method, path, body) = match self.service {
             Service::Etcd => {
@@ -181,7 +182,7 @@ impl Drop for Cluster<'_> {
 }
 
 fn free_ports(count: usize) -> Result<Vec<String>> {
-    // All are bound at once, so that they differ.
+    // Keep all sockets bound at the same time, so that their ports differ.
     let sockets = Vec::from_iter((0..count).map(|_| TcpListener::bind("127.0.0.1:0")));
     sockets.into_iter().map(|socket| Ok(socket?.local_addr()?.port().to_string())).collect()
 }

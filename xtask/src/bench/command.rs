@@ -8,7 +8,7 @@ use super::{checkout, handout, large_store, search, serve, state};
 use crate::figures::Figures;
 use crate::steps;
 
-/// Release 0.7.0.
+/// The commit that benchmarks compare with by default: release 0.7.0.
 const BASELINE: &str = "85c780ff";
 
 type Step = steps::Step<fn(&mut Bench<'_>) -> Result<()>>;
@@ -55,7 +55,7 @@ impl Args {
         Ok(())
     }
 
-    /// Returns the comparisons that miss their targets.
+    /// Runs the selected benchmarks, and returns the comparisons that miss their targets.
     fn measure(&self, sh: &Shell, figures: &mut Figures) -> Result<Vec<String>> {
         let selected = steps::select(STEPS, &self.steps)?;
         let mut bench = Bench::new(sh, &self.baseline, figures)?;
@@ -64,7 +64,8 @@ impl Args {
     }
 }
 
-/// Measures a group for a release. A missed target is printed as such, and stops no release.
+/// Runs a group of benchmarks for a release. A missed target is printed, but does not fail the
+/// release.
 pub(crate) fn publish(sh: &Shell, group: &str, figures: &mut Figures) -> Result<()> {
     Args::of(group).measure(sh, figures).map(drop)
 }

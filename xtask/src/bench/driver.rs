@@ -1,4 +1,5 @@
-//! Provides the baseline's tree, measures CPU time, and reports ratios.
+//! The helpers that all benchmarks share. They check out the baseline, measure CPU time, and report
+//! ratios. The *baseline* is the commit that the working tree is compared with.
 
 use std::collections::BTreeMap;
 use std::path::PathBuf;
@@ -11,18 +12,19 @@ use crate::figures::Figures;
 use crate::setup::{PERF, Toolset};
 use crate::shell::{self, ExitCodes, find};
 
-/// The baseline, and then the working tree.
+/// One value for the baseline, and then one for the working tree.
 pub(super) type Pair<T> = [T; 2];
 
 pub(super) struct Bench<'a> {
     pub(super) sh: &'a Shell,
     /// The short hash of the baseline's commit.
     pub(super) baseline: String,
-    /// It keeps builds for the next command.
+    /// The folder for this baseline's clones and builds, which later commands reuse.
     pub(super) folder: PathBuf,
     pub(super) figures: &'a mut Figures,
+    /// The comparisons that have missed their targets.
     pub(super) missed: Vec<String>,
-    /// The CPU seconds for one seed of each R part. Two steps need them.
+    /// The CPU seconds for one seed of each randomized part, cached because two steps need them.
     pub(super) seed_costs: BTreeMap<&'static str, Pair<f64>>,
 }
 
@@ -58,7 +60,8 @@ impl<'a> Bench<'a> {
         println!("  {}", self.compare(&self.baseline.clone(), what, seconds, target));
     }
 
-    /// The same for a size in bytes, which may grow by `added_max`.
+    /// Like `report`, for a size in bytes. The target is missed if the size grows by more than
+    /// `added_max`.
     pub(super) fn report_growth(&mut self, what: &str, bytes: Pair<f64>, added_max: f64) {
         let [theirs, ours] = bytes;
         self.figures.fact(what, format!("{:.1} MB", ours / 1e6));
@@ -68,6 +71,7 @@ impl<'a> Bench<'a> {
         }
     }
 
+    /// Compares the CPU seconds with those of `peer`, and publishes the ratio too.
     pub(super) fn report_against(
         &mut self,
         peer: &str,
@@ -112,8 +116,8 @@ pub(super) fn median(mut samples: Vec<f64>) -> f64 {
     samples[samples.len() / 2]
 }
 
-/// Runs a shell command that must succeed. Unlike `time`, perf also counts the processes that end with
-/// their sandbox.
+/// Runs a shell command that must succeed, and returns its CPU time. This uses perf, because `time`
+/// misses the processes that end with their sandbox.
 pub(super) fn cpu_seconds(sh: &Shell, script: &str) -> Result<f64> {
     Toolset::Bench.require_only(sh, &[PERF])?;
     eprintln!("{}$ {script}", sh.current_dir().display());
@@ -128,7 +132,8 @@ pub(super) fn cpu_seconds(sh: &Shell, script: &str) -> Result<f64> {
     parse_task_clock(&sh.read_file(&counters)?)
 }
 
-/// Newer versions of perf print nanoseconds.
+/// Reads the CPU seconds from perf's output. Older versions of perf print milliseconds, and newer
+/// ones nanoseconds.
 fn parse_task_clock(counters: &str) -> Result<f64> {
     let amount: f64 = find(r"^([\d.]+),\w*,task-clock", counters)?.parse()?;
     Ok(amount / if counters.contains(",msec,task-clock") { 1e3 } else { 1e9 })

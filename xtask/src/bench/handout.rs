@@ -1,5 +1,6 @@
-//! The work of students and instructors, in a hand-out of each tree. Both have the baseline's solution of
-//! labs 2 and 3, and run the baseline's tests.
+//! Benchmarks the commands that students and instructors run, in a hand-out of the baseline and in
+//! one of the working tree. Both hand-outs get the baseline's solution of labs 2 and 3, and run the
+//! baseline's tests.
 
 use std::path::PathBuf;
 
@@ -10,7 +11,7 @@ use super::driver::{Bench, Pair, alternate, cpu_seconds};
 use crate::cargo::{self, JSON};
 use crate::shell::{self, edit};
 
-/// No slower than the baseline, with a margin for noise.
+/// The highest accepted ratio: no slower than the baseline, with a margin for noise.
 const TARGET: f64 = 1.05;
 
 fn hand_outs(bench: &Bench<'_>) -> Result<Pair<Shell>> {
@@ -61,7 +62,7 @@ pub(super) fn next_test(bench: &mut Bench<'_>) -> Result<()> {
     })
 }
 
-/// A short run of Raft fails, and a short and a long one of the service.
+/// Measures three failing runs: a short one of Raft, and a short and a long one of the service.
 pub(super) fn failure(bench: &mut Bench<'_>) -> Result<()> {
     compare(bench, "three failing runs, with trails and pictures", 5, |lab| {
         restore_solution(lab)?;
@@ -91,7 +92,8 @@ pub(super) fn self_check(bench: &mut Bench<'_>) -> Result<()> {
     })
 }
 
-/// An instructor builds the optimised framework once for all submissions, so that is not measured.
+/// Measures a grading without the build of the optimised framework, which an instructor does only
+/// once for all submissions.
 fn grade_as_instructor(lab: &Shell, arguments: &str) -> Result<f64> {
     grade(lab, "2A::initial_election --clock virtual --runs 1 --profile release")?;
     grade(lab, arguments)

@@ -9,7 +9,8 @@ use crate::cargo::{self, JSON};
 use crate::setup::{CURL, Toolset, WRK};
 
 const TARGET: f64 = 2.0;
-/// A write costs more as the log grows. This many fill it more than once, so snapshots count too.
+/// The number of writes to measure. A write costs more as the log grows. This many writes fill the
+/// log more than once, so the cost of snapshots is included.
 const WRITES: f64 = 30_000.0;
 
 pub(super) fn measure(bench: &mut Bench<'_>) -> Result<()> {
@@ -20,7 +21,8 @@ pub(super) fn measure(bench: &mut Bench<'_>) -> Result<()> {
     let mut cluster = Cluster::start(sh, &service)?;
     let empty = cpu_seconds(&cluster)?;
     cluster.grow(0, 10)?;
-    // A server chooses the limit of its log when it starts, so now it has the highest one.
+    // A server chooses its log size limit when it starts. After a restart, it has the highest
+    // limit.
     cluster.restart()?;
     let large = cpu_seconds(&cluster)?;
     let what = format!("{WRITES} small writes of one client, with 10 MiB stored");
@@ -28,7 +30,7 @@ pub(super) fn measure(bench: &mut Bench<'_>) -> Result<()> {
     Ok(())
 }
 
-/// The time of all servers together, for [`WRITES`] writes.
+/// The CPU time of all servers together, for [`WRITES`] writes.
 fn cpu_seconds(cluster: &Cluster<'_>) -> Result<f64> {
     let mut writes = 0.0;
     let mut cpu_ms = 0.0;

@@ -14,7 +14,8 @@ const RARE: [(&str, &str); 3] = [
 ];
 const GRADING_SEEDS: u32 = 10;
 
-/// The CPU seconds for one seed of each test. The difference leaves out the start of a grading.
+/// The CPU seconds to run each test of `part` with one seed. This is computed from the difference
+/// between a long and a short grading, so that the start-up cost cancels out.
 fn seed_cost(bench: &mut Bench<'_>, part: &'static str) -> Result<Pair<f64>> {
     if let Some(cost) = bench.seed_costs.get(part) {
         return Ok(*cost);
@@ -26,7 +27,7 @@ fn seed_cost(bench: &mut Bench<'_>, part: &'static str) -> Result<Pair<f64>> {
         )
     };
     let trees = bench.trees()?;
-    alternate(&trees, 1, |tree| grade(tree, 1))?; // it builds the battery
+    alternate(&trees, 1, |tree| grade(tree, 1))?; // warm-up, which builds the battery
     let cost = alternate(&trees, 3, |tree| {
         Ok((grade(tree, 1 + GRADING_SEEDS)? - grade(tree, 1)?) / f64::from(GRADING_SEEDS))
     })?;
@@ -73,7 +74,7 @@ pub(super) fn catch(bench: &mut Bench<'_>) -> Result<()> {
     Ok(())
 }
 
-/// Searches three times for each mutant, with other seeds each time.
+/// Grades each mutant three times, with different seeds each time.
 fn search(tree: &Shell, part: &str, names: &str) -> Result<Vec<Row>> {
     let mutants = cmd!(tree, "./grade.sh mutants --tests {part}:: --gradings 3 --seeds 8");
     let mut rows = matrix::measure(tree, mutants.args(names.split(' ')), &[0, 1])?;
@@ -82,7 +83,8 @@ fn search(tree: &Shell, part: &str, names: &str) -> Result<Vec<Row>> {
     Ok(rows)
 }
 
-/// Without a catch, this is only a lower bound.
+/// The mean number of seeds needed to catch the mutant. If no seed caught it, this is only a lower
+/// bound.
 fn seeds_per_catch(row: &Row) -> f64 {
     row.seeds as f64 / row.failed_seeds().max(1) as f64
 }

@@ -1,5 +1,5 @@
-//! The cost of recording real state. Each side is a fresh clone with its own reference, because the
-//! baseline's may show no state.
+//! Measures the cost of recording the servers' real state for failure reports. Each side is a fresh
+//! clone with its own reference solution, because the baseline's solution may not expose its state.
 
 use std::fs;
 
@@ -11,16 +11,16 @@ use crate::cargo::{self, JSON};
 use crate::setup::{TIME, Toolset};
 use crate::shell::edit;
 
-/// No slower than the baseline, with a margin for noise.
+/// The highest accepted ratio: no slower than the baseline, with a margin for noise.
 const PASSING_TARGET: f64 = 1.05;
 const FAILING_TARGET: f64 = 2.0;
 const ADDED_MEMORY_MAX: f64 = 200e6;
 const ADDED_PICTURE_MAX: f64 = 2e6;
 
-/// Short and long runs of Raft and of the service.
+/// Tests with short and long runs, of Raft and of the service.
 const ORDINARY: &str =
     "2X::figure8_steps 3A::unreliable 3A::persist_partition_unreliable_linearizable";
-/// These have the longest logs.
+/// The tests with the longest logs.
 const LARGE: &str = "2C::figure8_unreliable 2X::conflict_costs_little 3A::unreliable";
 
 pub(super) fn measure(bench: &mut Bench<'_>) -> Result<()> {
@@ -43,7 +43,7 @@ pub(super) fn measure(bench: &mut Bench<'_>) -> Result<()> {
 
     for clone in &clones {
         cmd!(clone, "git checkout --quiet raft kvraft").run()?;
-        // These tests crash no server, so this fails them at their very end.
+        // These tests crash no server, so a panic in `kill` fails them at their very end.
         edit(
             clone,
             "raft/src/raft.rs",
@@ -66,16 +66,17 @@ fn run(clone: &Shell, arguments: &str) -> Result<String> {
     let build = cmd!(clone, "cargo test --quiet --no-run -p lab-tests --test battery {JSON}");
     let battery = cargo::executable(build.env_remove("CARGO_INCREMENTAL"))?;
     let battery = battery.strip_prefix(clone.current_dir())?.display();
-    // With the variables of `cargo xtask`, it would read this checkout, and write its pictures here.
+    // With the variables that cargo sets for xtask, the battery would read this checkout instead of
+    // the clone, and write its pictures here.
     Ok(format!("env -u CARGO -u CARGO_MANIFEST_DIR {battery} --seed 1 {arguments}"))
 }
 
-/// The same for three tests that must fail.
+/// Like `run`, for three tests. The command succeeds only if all three fail.
 fn fail(clone: &Shell, tests: &str) -> Result<String> {
     Ok(format!("{} | grep '0 passed; 3 failed'", run(clone, &format!("--exact {tests}"))?))
 }
 
-/// In bytes, of the largest process.
+/// The peak memory of the largest process, in bytes.
 fn peak_memory(clone: &Shell) -> Result<f64> {
     let script = fail(clone, LARGE)?;
     cmd!(clone, "time --format %M --output target/kib sh -ec {script}").run()?;

@@ -1,4 +1,5 @@
-//! A fixture uses everything that `clippy.toml` bans. Clippy must report each ban with its reason.
+//! Runs clippy on a fixture that uses everything that `clippy.toml` bans. Clippy must report each
+//! ban with its reason.
 
 use std::collections::BTreeMap;
 
@@ -27,7 +28,7 @@ pub(crate) fn check(sh: &Shell) -> Result<()> {
     Ok(())
 }
 
-/// Returns the number of bans.
+/// Checks that clippy's `output` reports each ban in `settings`. Returns the number of bans.
 fn compare(settings: &str, output: &str) -> Result<usize> {
     let lists: BTreeMap<String, Vec<Ban>> = toml::from_str(settings).context("clippy.toml")?;
     for Ban { path, reason } in lists.values().flatten() {

@@ -1,4 +1,5 @@
-//! The slow checks that code of each release works with today's lab. They need the git history.
+//! Slow checks that code written for each release still works with the current lab. They need the
+//! git history.
 
 use anyhow::Result;
 use xshell::{Shell, cmd};
@@ -9,7 +10,8 @@ use crate::workspace;
 
 const FOLDER: &str = "target/compatibility";
 
-/// The commit of each release with other adapters than the one before, and their workspace.
+/// The commit of each release that changed the adapters for other Rafts, and the path of their
+/// workspace in that commit.
 const ADAPTERS: [(&str, &str); 5] = [
     ("edcf845", "tests/strangers"),
     ("0e0a923", "selftest/independent"),
@@ -20,20 +22,21 @@ const ADAPTERS: [(&str, &str); 5] = [
 /// The releases with a reference solution of lab 5.
 const WITH_LAB_5: [&str; 2] = ["85c780ff", "ed4e2769"];
 
-/// Unpacks the folder `tree`, as in `COMMIT:PATH`, into the folder of `to`.
+/// Unpacks the git tree `tree`, written as `COMMIT:PATH`, into the current folder of `to`.
 fn unpack(project: &Shell, tree: &str, to: &Shell) -> Result<()> {
     let archive = cmd!(project, "git archive {tree}").output()?.stdout;
     Ok(cmd!(to, "tar -x --touch").stdin(archive).run()?)
 }
 
-/// An exit code of 0 is not enough, because a filter may select nothing.
+/// Runs `cargo test`, and checks that at least one test passed. An exit code of 0 is not enough,
+/// because a filter may select nothing.
 fn passes(sh: &Shell, arguments: &str) -> Result<()> {
     let output = cmd!(sh, "cargo test").args(arguments.split(' ')).read_expecting(&[0])?;
     println!("{}", find("test result: ok. [1-9].*", &output)?);
     Ok(())
 }
 
-/// All adapters compile with their own manifests, and pass the tests that need the least time.
+/// Checks that the released adapters compile with their own manifests, and pass the quickest tests.
 pub(crate) fn adapters(sh: &Shell) -> Result<()> {
     let copy = shell::empty_folder(sh, format!("{FOLDER}/project"))?;
     workspace::copy(sh, &[":!selftest/independent"], &copy)?;
@@ -47,7 +50,7 @@ pub(crate) fn adapters(sh: &Shell) -> Result<()> {
     Ok(())
 }
 
-/// A student has solved a release's hand-out. After an update, plain cargo still builds and tests it.
+/// Checks that plain cargo still builds and tests each release's solved hand-out after an update.
 pub(crate) fn hand_outs(sh: &Shell) -> Result<()> {
     cmd!(sh, "cargo test --quiet --no-run --test battery").run()?;
     for release in releases::releases_with(sh, "handout.tar.gz")? {

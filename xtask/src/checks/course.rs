@@ -9,10 +9,11 @@ use crate::setup::Toolset;
 use crate::shell::{self, ExitCodes, VERDICTS};
 
 const SUBMISSION_COUNT: usize = 50;
-/// Under the real clock, two gradings of a mutant may differ.
+/// The arguments of each grading. They select the virtual clock, because two gradings of a mutant
+/// may differ under the real one.
 const GRADED: [&str; 5] = ["2A", "2B", "2X", "--clock", "virtual"];
 
-/// The grader takes its shard from Slurm's variables.
+/// The script of the job array. The grader takes its shard from Slurm's variables.
 const SLURM_JOB: &str = r#"#!/bin/sh
 #SBATCH --array=1-2
 cd "$SLURM_SUBMIT_DIR" || exit 1
@@ -22,7 +23,7 @@ shift
 [ $? -le 1 ]
 "#;
 
-/// Writes correct and buggy submissions below `folder`, and returns their parent.
+/// Writes correct and buggy submissions below `folder`, and returns the folder that contains them.
 pub(crate) fn write_class(sh: &Shell, folder: &Path, count: usize) -> Result<PathBuf> {
     let class = folder.join("submissions");
     let count = count.to_string();
@@ -30,7 +31,7 @@ pub(crate) fn write_class(sh: &Shell, folder: &Path, count: usize) -> Result<Pat
     Ok(class)
 }
 
-/// The shards are a job array if Slurm is running. Otherwise GNU parallel runs them.
+/// Runs the shards as a job array if Slurm is running, and otherwise with GNU parallel.
 pub(crate) fn check(sh: &Shell) -> Result<()> {
     Toolset::Ci.require(sh)?;
     let folder = shell::empty_folder(sh, "target/course")?;
@@ -45,7 +46,7 @@ pub(crate) fn check(sh: &Shell) -> Result<()> {
         )
         .run()?;
     } else {
-        // Its exit code is the number of shards in which a run failed.
+        // The exit code of `parallel` is the number of shards in which a run failed.
         cmd!(sh, "parallel --quote ./grade.sh {class} {GRADED...} --out {folder}/shard-'{}'")
             .args(["--shard", "{}/2", ":::", "1", "2"])
             .read_expecting(VERDICTS)?;

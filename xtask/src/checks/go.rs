@@ -1,4 +1,4 @@
-//! The runner for Go solutions, which is a workspace and a Go module of its own.
+//! Checks the runner for Go solutions, which is a separate cargo workspace and Go module.
 
 use std::env;
 use std::path::{Path, PathBuf};
@@ -11,7 +11,7 @@ use crate::shell::{self, ExitCodes, find, root};
 
 pub(super) const SOLUTION: &str = "go/tests/fixtures/src";
 
-/// A copy of `sh` that finds this release of Go.
+/// A copy of `sh` that has this release of Go on its PATH.
 pub(crate) fn with_go(sh: &Shell, go: Tool) -> Result<Shell> {
     ensure!(
         go.is_installed(sh),
@@ -32,7 +32,7 @@ pub(crate) fn packages(sh: &Shell) -> Result<()> {
     cmd!(sh, "go vet ./...").run()?;
     let solution = shell::at(&sh, root().join(SOLUTION));
     cmd!(solution, "go vet ./...").run()?;
-    // A test of the overlay vets the packages that need it.
+    // The packages that need the build overlay are vetted by one of these tests.
     Ok(cmd!(sh, "go test -count=1 ./...").run()?)
 }
 
@@ -50,7 +50,7 @@ pub(crate) fn command(sh: &Shell) -> Result<()> {
     Ok(())
 }
 
-/// `grader` is `grade.sh` or an installed program.
+/// Tests the correct Go solution with `grader`, which is `grade.sh` or an installed program.
 pub(crate) fn try_command(sh: &Shell, grader: &Path) -> Result<()> {
     let solution = root().join(SOLUTION);
     let command = cmd!(sh, "{grader} go {solution} 2A 2B 2D::snapshot_install_crash --seed 1");

@@ -1,4 +1,5 @@
-//! Uses a fresh and an updated hand-out as any Rust project: under git, with the usual cargo commands.
+//! Uses a fresh and an updated hand-out like any Rust project: under git, with the usual cargo
+//! commands.
 
 use anyhow::{Result, ensure};
 use xshell::{Shell, cmd};
@@ -37,7 +38,8 @@ pub(crate) fn updated(sh: &Shell) -> Result<()> {
     let archive = releases::unpack(sh, "0.7.0")?.join("handout.tar.gz");
     cmd!(lab, "tar -x --touch -f {archive}").run()?;
     update(sh, &lab)?;
-    // The fresh hand-out also has the results of clippy and rustdoc. They count only for the same framework.
+    // Prefer the fresh hand-out's build, which includes the results of clippy and rustdoc. It is
+    // valid only if both hand-outs have the same framework.
     if can_share_the_fresh_build(sh) {
         cmd!(sh, "mv {FRESH}/target {folder}").run()?;
     } else {
@@ -57,7 +59,7 @@ pub(crate) fn deadlines(sh: &Shell) -> Result<()> {
     Ok(cmd!(sh, "./grade.sh handout --check").run()?)
 }
 
-/// A hand-out shares this build.
+/// Builds the project's battery, so that a hand-out can reuse the build.
 fn build_battery(sh: &Shell) -> Result<()> {
     Ok(cmd!(sh, "cargo test --quiet --no-run --test battery").run()?)
 }
@@ -65,7 +67,8 @@ fn build_battery(sh: &Shell) -> Result<()> {
 /// Updates the hand-out `lab` so that it can use the build of a fresh one.
 pub(super) fn update(project: &Shell, lab: &Shell) -> Result<()> {
     cmd!(project, "./grade.sh handout --update").arg(lab.current_dir()).run()?;
-    // The framework has the same sources. With older times, cargo keeps its build.
+    // The framework's sources equal those of the shared build. Backdate them, so that cargo does
+    // not compile them again.
     Ok(cmd!(lab, "find {FRAMEWORK...} -type f -exec touch -t 200001010000 '{}' +").run()?)
 }
 
@@ -83,7 +86,7 @@ fn use_as_student(lab: &Shell) -> Result<()> {
         let output = cmd!(lab, "cargo").args(command.split(' ')).read_expecting(&[0])?;
         ensure!(!output.contains("warning"), "`cargo {command}` warns:\n{output}");
     }
-    // Git has each file in its index, so only a second column shows a change.
+    // Each file was staged above, so any status other than a plain `A` means a change.
     let status = cmd!(lab, "git status --porcelain").read()?;
     let changed = Vec::from_iter(status.lines().filter(|line| !line.starts_with("A  ")));
     ensure!(changed.is_empty(), "cargo has changed the hand-out: {changed:?}");
@@ -93,7 +96,8 @@ fn use_as_student(lab: &Shell) -> Result<()> {
     blames_the_lab_for_its_own_panic(lab)
 }
 
-/// After the set-up script, the skeleton's tests need no build, and name the function to write.
+/// Checks that after the set-up script, the skeleton's tests need no build, and fail with a short
+/// message that names the function to write.
 fn fails_briefly(lab: &Shell) -> Result<()> {
     for command in ["test", "test 2A", "test 2a", "test initial_election"] {
         let output = cmd!(lab, "cargo").args(command.split(' ')).read_expecting(&[FAILED])?;
@@ -110,7 +114,7 @@ fn fails_briefly(lab: &Shell) -> Result<()> {
     Ok(())
 }
 
-/// With a correct Raft, the result of the student's own test decides each command.
+/// Checks that with a correct Raft, each test command fails or passes with the student's own test.
 fn runs_own_tests(lab: &Shell) -> Result<()> {
     let reference = root().join("raft/src");
     lab.remove_path("raft/src")?;
@@ -139,7 +143,8 @@ fn runs_own_tests(lab: &Shell) -> Result<()> {
     Ok(())
 }
 
-/// The battery's flags work next to a student's unit tests and doc tests, which reject them.
+/// Checks that the battery's flags work although the student has unit tests and doc tests, whose
+/// runners reject those flags.
 fn passes_each_flag_to_its_tests(lab: &Shell) -> Result<()> {
     lab.write_file("raft/src/lib.rs", lab.read_file("raft/src/lib.rs")? + DOC_TEST)?;
     let output = cmd!(lab, "cargo test -- --seed 7").read_expecting(&[FAILED])?;
@@ -160,7 +165,8 @@ fn passes_each_flag_to_its_tests(lab: &Shell) -> Result<()> {
     find("Unrecognized option: 'sed'", &output).map(drop)
 }
 
-/// A scenario that names a server which does not exist makes the harness panic.
+/// Makes the harness panic, with a scenario that names a server that does not exist. The report
+/// must blame the battery, and not the student.
 fn blames_the_lab_for_its_own_panic(lab: &Shell) -> Result<()> {
     edit(lab, "tests/my_scenarios.rs", "cluster.disconnect(first);", "cluster.crash(first + 9);")?;
     let output = cmd!(lab, "cargo test --test battery my::").read_expecting(&[FAILED])?;

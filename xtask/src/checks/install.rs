@@ -29,7 +29,8 @@ impl Outside {
         Ok(Outside { sh, url: format!("file://{}/lab.git", folder.path().display()), folder })
     }
 
-    /// The unpacked archive must test a Go solution without Rust, also through a link.
+    /// Checks that the unpacked archive can test a Go solution without Rust, even if the program is
+    /// started through a symlink.
     fn try_with_only_go(&self) -> Result<()> {
         let sh = &self.sh;
         let folder = self.folder.path();
@@ -43,12 +44,12 @@ impl Outside {
         let output = command().read_expecting(&[0])?;
         println!("{}", find("^result  no bug and no risk found in 4 runs", &output)?);
 
-        // A copy has no runner next to it, and there is no cargo to build one.
+        // A copy of the program must fail: it has no runner next to it, and no cargo to build one.
         cmd!(sh, "cp --remove-destination raftlab {bin}").run()?;
         command().read_expecting(&[120]).map(drop)
     }
 
-    /// The program must work in an empty folder, and leave nothing else there.
+    /// Checks that the program works in an empty folder, and leaves no stray files there.
     fn try_program(&self, program: impl AsRef<Path>) -> Result<()> {
         let project = root();
         let folder = self.folder.path();
@@ -74,7 +75,8 @@ impl Outside {
     }
 }
 
-/// The `grade.sh` of the hand-out `lab` builds no grader if `folder` on the PATH has the program.
+/// Checks that the `grade.sh` of the hand-out `lab` builds no grader if `folder`, which has the
+/// installed program, is on the PATH.
 fn uses_installed_grader(lab: &Shell, folder: &Path) -> Result<()> {
     shell::prepend_path(lab, folder)?;
     find("^raftlab ", &cmd!(lab, "./grade.sh --version").read_expecting(&[0])?)?;
@@ -125,7 +127,7 @@ pub(crate) fn adapter(sh: &Shell) -> Result<()> {
         let block = find(&format!(r"(?s)^((?:#|//) {file}\s.*?)^```"), &page)?;
         sh.write_file(file, block.replace("\"URL\"", &format!("{url:?}")))?;
     }
-    // Without it, no test measures memory.
+    // The page's example must set the allocator, or no test could measure memory.
     find("global_allocator", &sh.read_file("tests/battery.rs")?)?;
     cmd!(sh, "cp -r {project}/selftest/independent/timers/src .").run()?;
     let output =

@@ -18,9 +18,9 @@ const SUBMISSION_COUNT: usize = 6;
 pub(crate) fn check(sh: &Shell) -> Result<()> {
     let scratch = tempfile::tempdir()?;
     let folder = scratch.path();
-    cmd!(sh, "chmod 711 {folder}").run()?; // runs have users of their own
+    cmd!(sh, "chmod 711 {folder}").run()?; // the sandbox gives each run its own user
     let class = write_class(sh, folder, SUBMISSION_COUNT)?;
-    // Other gradings may run on this machine, and have temporary files.
+    // Use a private TMPDIR, so that the files of other gradings do not count as leftovers.
     let tmp = sh.create_dir(folder.join("tmp"))?;
     let grade =
         |name: &str| cmd!(sh, "./grade.sh {class} 2A --out {folder}/{name}").env("TMPDIR", &tmp);
@@ -53,7 +53,8 @@ pub(crate) fn check(sh: &Shell) -> Result<()> {
     check_leftovers(sh, folder)
 }
 
-/// Returns whether the grader was still running. A crash of its own is an error.
+/// Starts a grading, and kills it after `delay`. Returns whether the grader was still running. It
+/// is an error if the grader crashes by itself.
 fn kill_after(grade: Cmd<'_>, delay: Duration) -> Result<bool> {
     let mut grader = Command::from(grade).stdout(Stdio::null()).spawn()?;
     let deadline = Instant::now() + delay;

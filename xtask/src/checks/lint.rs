@@ -6,7 +6,7 @@ use xshell::{Shell, cmd};
 use crate::setup::ACTIONLINT;
 use crate::workspace;
 
-/// A longer file probably has more than one job.
+/// `format` prints a note for a longer file, which probably has more than one job.
 const LINES_ADVISED_MAX: usize = 450;
 
 pub(crate) fn format(sh: &Shell) -> Result<()> {

@@ -27,7 +27,7 @@ pub(crate) fn sample(sh: &Shell) -> Result<()> {
     Ok(grade.args(["--profile", "dev"]).run()?)
 }
 
-/// Each of ten default gradings must catch each mutant that `arguments` select.
+/// Checks that each of ten default gradings catches each mutant that `arguments` select.
 pub(crate) fn catch_reliably(
     sh: &Shell,
     what: &str,
@@ -58,8 +58,8 @@ pub(crate) fn rare(sh: &Shell, figures: &mut Figures) -> Result<()> {
     catch_reliably(sh, what, names, figures).map(drop)
 }
 
-/// `validate` has the first two seeds. The slowest variant gets more, so that it meets slow links with
-/// many clerks.
+/// Tests the variants from seed 3 on, because `validate` covers the first two. The slowest variant
+/// gets more seeds, so that it meets slow links combined with many clerks.
 pub(crate) fn variants(sh: &Shell) -> Result<()> {
     cmd!(sh, "./grade.sh mutants --variants --first-seed 3").run()?;
     let slowest = cmd!(sh, "./grade.sh mutants --variants one-at-a-time --tests 3R::wide_world");
@@ -76,7 +76,7 @@ pub(crate) fn generated_in_labs_1_and_4(sh: &Shell) -> Result<()> {
 
 fn catch_generated(sh: &Shell, crates: &[&str], flags: &[&str]) -> Result<()> {
     Toolset::Mutants.require(sh)?;
-    // docs/mutants.md lists this one among the bugs that the battery does not catch.
+    // docs/mutants.md lists this mutant among the bugs that the battery does not catch.
     let survivor = r"with \|\| in Store::forget";
     let packages = crates.iter().map(|name| format!("--package={name}"));
     let list = cmd!(sh, "cargo mutants --list --json {packages...} --exclude-re {survivor}");

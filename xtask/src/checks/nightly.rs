@@ -1,5 +1,5 @@
-//! Grades submissions with the nightly toolchain and cargo's new layout of the build folder. No ban may
-//! stop working.
+//! Grades submissions with the nightly toolchain and cargo's new layout of the build folder. The
+//! grader must still refuse the submissions that use something banned.
 
 use std::path::PathBuf;
 
@@ -39,7 +39,7 @@ pub(crate) fn check(sh: &Shell) -> Result<()> {
     Toolset::Nightly.require(sh)?;
     let scratch = tempfile::tempdir()?;
     let folder = scratch.path();
-    cmd!(sh, "chmod 755 {folder}").run()?; // builds have users of their own
+    cmd!(sh, "chmod 755 {folder}").run()?; // the sandbox gives each build its own user
     workspace::copy(sh, &[], &folder.join("lab"))?;
     for (name, krate, code, _) in SUBMISSIONS {
         let submission = folder.join("class").join(name);
@@ -48,7 +48,7 @@ pub(crate) fn check(sh: &Shell) -> Result<()> {
         sh.write_file(&file, sh.read_file(&file)? + code)?;
     }
 
-    // This home has other settings than the user's, and the same downloads.
+    // Make a cargo home that has its own settings, but shares the user's downloads.
     let default_home = std::env::home_dir().map(|home| home.join(".cargo"));
     let own_home = sh.var_os("CARGO_HOME").map(PathBuf::from).or(default_home);
     let own_home = own_home.context("neither CARGO_HOME nor HOME is set")?;

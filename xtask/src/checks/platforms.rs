@@ -19,7 +19,7 @@ __declspec(dllexport) BOOL ProcessPrng(PBYTE bytes, SIZE_T count) {
 }
 ";
 
-/// Another compiler than the user's, with a target folder of its own.
+/// A compiler other than the user's, with its own target folder.
 struct Compiler {
     sh: Shell,
     bin: PathBuf,
@@ -44,7 +44,7 @@ impl Compiler {
         Compiler::new(sh, Path::new("/usr"), "debian")
     }
 
-    /// It has the built standard libraries of macOS and of MSVC.
+    /// The compiler from conda-forge, which has prebuilt standard libraries for macOS and MSVC.
     fn of_conda(sh: &Shell) -> Result<Self> {
         Toolset::Platforms.require_only(sh, &[CROSS_RUST])?;
         let compiler = Compiler::new(sh, &CROSS_RUST.prefix(), "conda")?;
@@ -56,11 +56,11 @@ impl Compiler {
         self.sh.cmd(self.bin.join("cargo")).args(arguments.split(' '))
     }
 
-    /// With the cargo command `test`, each test must print the same figures and event hash as with the
-    /// user's compiler on this machine.
+    /// Runs the battery with the cargo command in `test`. Each test must print the same figures and
+    /// event hash as it does with the user's compiler on this machine.
     fn compare_battery(&self, native: &Shell, test: &str) -> Result<()> {
         let battery = ["--quiet", "-p", "lab-tests", "--test", "battery", "--", "--seed", "1"];
-        // One part shows that a process for each test works there.
+        // One part is enough to show that the default mode, a process for each test, works there.
         self.cargo(test).args(battery).arg("2A").run()?;
         let in_process = ["--in-process", "--show-output"];
         let there = self.cargo(test).args(battery).args(in_process).read()?.replace('\r', "");
@@ -97,7 +97,7 @@ pub(crate) fn windows(sh: &Shell) -> Result<()> {
     // Debian has no built standard library for Windows, so cargo builds it.
     compiler.sh.set_var("RUSTC_BOOTSTRAP", "1");
     let test = "test -Z build-std=std,panic_unwind,test --target x86_64-pc-windows-gnu";
-    // The watchdog, the seed of `HashMap`, and the warnings about sources.
+    // Run the tests of the watchdog, of the seed of `HashMap`, and of the warnings about sources.
     let beginners =
         compiler.cargo(&format!("{test} -p labrt -p lab-bans --test it --test warnings"));
     beginners.args(["--", "without_net", "warning", "manifest", "import", "named"]).run()?;
@@ -120,8 +120,8 @@ pub(crate) fn macos(sh: &Shell) -> Result<()> {
     Ok(tests.env("CARGO_TARGET_X86_64_UNKNOWN_LINUX_GNU_RUNNER", runner).run()?)
 }
 
-/// Links a program with empty libraries in place of Apple's. It must define the function from which std
-/// takes the keys of a `HashMap`, and not import it.
+/// Links a program with empty libraries in place of Apple's. The program must define, and not
+/// import, the function from which std takes the random keys of a `HashMap`.
 fn link_for_macos(sh: &Shell, compiler: &Compiler) -> Result<()> {
     let sdk = compiler.target_dir.join("sdk");
     for name in ["System", "c", "m", "iconv"] {
@@ -144,7 +144,8 @@ fn link_for_macos(sh: &Shell, compiler: &Compiler) -> Result<()> {
     Ok(())
 }
 
-/// The oldest Rust that `Cargo.toml` promises builds everything, and grades a submission in a hand-out.
+/// Checks that the oldest Rust that `Cargo.toml` promises can compile the workspace, and can grade
+/// a submission in a hand-out.
 pub(crate) fn oldest(sh: &Shell) -> Result<()> {
     Toolset::Platforms.require_only(sh, &[OLDEST_RUST])?;
     let scratch = tempfile::tempdir()?;

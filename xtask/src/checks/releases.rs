@@ -1,4 +1,4 @@
-//! Programs that were written against earlier releases still work.
+//! Checks that programs written against earlier releases still work.
 
 use std::path::PathBuf;
 
@@ -64,7 +64,8 @@ fn grade_references(sh: &Shell, releases: &[PathBuf], flags: &[&str]) -> Result<
     Ok(())
 }
 
-/// Runs each release's crate `tests` with today's crates. It is the largest user of the public API.
+/// Runs each release's `tests` crate, the largest user of the public API, against the current
+/// crates.
 pub(crate) fn tests(sh: &Shell) -> Result<()> {
     cmd!(sh, "cargo test --quiet --no-run --test battery").run()?;
     for release in releases_with(sh, "tests.tar.gz")? {

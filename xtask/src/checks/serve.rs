@@ -29,7 +29,7 @@ fn solution(sh: &Shell, raft: &str) -> Result<Shell> {
     Ok(lab)
 }
 
-/// Uses the live page with the reference, and with another Raft whose service has `watch!`.
+/// Tests the live page with the reference, and with another Raft whose service calls `watch!`.
 pub(crate) fn page(sh: &Shell) -> Result<()> {
     Toolset::Ci.require(sh)?;
     let other = solution(sh, "selftest/independent/event-loop")?;
@@ -38,7 +38,7 @@ pub(crate) fn page(sh: &Shell) -> Result<()> {
     other.set_var("WATCHED", "led_term = ");
     let test = root().join("xtask/js/cluster-page.test.mjs");
     for lab in [sh, &other] {
-        cmd!(lab, "cargo build --quiet -p lab-serve").run()?; // the test has a time limit
+        cmd!(lab, "cargo build --quiet -p lab-serve").run()?; // outside the test's time limit
         cmd!(lab, "node {test}").run()?;
     }
     Ok(())
@@ -97,7 +97,7 @@ fn table() -> Table {
     Table::new(&["code", "kills", "answered operations", "verdict"])
 }
 
-/// The file of `--json`.
+/// The contents of the file that `--json` writes.
 #[derive(Deserialize)]
 struct Counts {
     kills: u64,

@@ -40,7 +40,7 @@ pub(crate) fn check(sh: &Shell) -> Result<()> {
 }
 
 fn run_step(sh: &Shell, step: &Step) -> Result<()> {
-    // With this variable, a test fails if the machine has no sandbox, or lacks a tool.
+    // With `CI=true`, a test fails instead of skipping if the machine lacks a sandbox or a tool.
     let _strict = (step.group() != "lint").then(|| sh.push_env("CI", "true"));
     let may_have_optimised = step.run.tier == Tier::Slow || sh.path_exists(OPTIMISED_FRAMEWORK);
     (step.run.check)(sh)?;
@@ -55,7 +55,8 @@ fn names_in<'a>(tiers: &[Tier]) -> impl Iterator<Item = &'a str> {
     STEPS.iter().filter(|step| tiers.contains(&step.run.tier)).map(|step| step.name)
 }
 
-/// The fast steps come first, so that most failures show early.
+/// The steps of the named tiers, jobs and steps. The fast ones come first, so that most failures
+/// show early.
 fn select(names: &[String]) -> Result<Vec<&'static Step>> {
     let mut expanded = Vec::new();
     for name in names {

@@ -1,4 +1,5 @@
-//! The checks of CI, in two tiers. Each change must pass the fast one, and the slow jobs of its folders.
+//! The checks of CI, in two tiers. Each change must pass the fast tier, and the slow jobs for the
+//! folders that it touches.
 
 mod command;
 mod table;

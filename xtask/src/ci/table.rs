@@ -1,4 +1,5 @@
-//! The steps of CI. Each group of steps is a job of the GitHub workflow, which so runs both tiers.
+//! The steps of CI. Each group of steps is a job of the GitHub workflow, so the workflow runs both
+//! tiers.
 
 use anyhow::Result;
 use xshell::{Shell, cmd};
@@ -8,7 +9,8 @@ use crate::{api, book, implementations, shell, steps};
 
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Tier {
-    /// Half an hour from cold, on two cores. It builds no optimised framework and no optimised wasmtime.
+    /// Takes half an hour on two cores, with nothing built. A fast step must build neither the
+    /// optimised framework nor an optimised wasmtime.
     Fast,
     Slow,
 }

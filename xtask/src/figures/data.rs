@@ -9,7 +9,7 @@ use serde::{Deserialize, Serialize};
 #[derive(Serialize, Deserialize)]
 pub(crate) struct Published {
     pub(crate) release: String,
-    /// By the names of the steps of `cargo xtask release`.
+    /// The measurements, keyed by the name of their step in `cargo xtask release`.
     pub(crate) steps: BTreeMap<String, Measurement>,
 }
 
@@ -39,7 +39,7 @@ pub(crate) struct Fact {
     pub(super) measured: String,
 }
 
-/// It is displayed as Markdown.
+/// A table of figures. `Display` prints it as Markdown.
 #[derive(Serialize, Deserialize)]
 pub(crate) struct Table {
     columns: Vec<String>,
@@ -80,7 +80,7 @@ impl fmt::Display for Table {
     }
 }
 
-/// For example `3 of 4`.
+/// Counts the items for which `counts` is true, and returns a text such as `3 of 4`.
 pub(crate) fn share<T>(all: &[T], counts: impl Fn(&T) -> bool) -> String {
     format!("{} of {}", all.iter().filter(|it| counts(it)).count(), all.len())
 }

@@ -10,7 +10,7 @@ use crate::results::{StressLog, passed_points};
 use crate::shell::{self, ExitCodes, tail};
 
 const RESULTS: &str = "target/other-rafts";
-/// Its design is far from the reference's.
+/// The Raft that CI tests in a step of its own. Its design is very different from the reference's.
 const FIRST_RAFT: &str = "pipeline";
 
 fn without_old_results<'a>(sh: &Shell, seeds: u32, profile: &'a str) -> Result<Effort<'a>> {
@@ -18,7 +18,8 @@ fn without_old_results<'a>(sh: &Shell, seeds: u32, profile: &'a str) -> Result<E
     Ok(Effort { seeds, profile, grader_flags: &[], folder: RESULTS })
 }
 
-/// Returns the number of passed runs. A busy machine may leave some inconclusive.
+/// Checks that no run failed, and returns the number of passed runs. Inconclusive runs are allowed,
+/// because the machine may be busy.
 fn ensure_no_failure(tallies: &[Tally]) -> Result<usize> {
     for tally in tallies {
         let name = &tally.name;
@@ -41,7 +42,7 @@ pub(crate) fn first_raft(sh: &Shell) -> Result<()> {
 pub(crate) fn remaining_rafts(sh: &Shell) -> Result<()> {
     let mut chosen = configurations(sh)?;
     chosen.retain(|it| it.is_in_ci && it.of.name != FIRST_RAFT);
-    // An optimised build of a library would take longer than it saves.
+    // Use the `dev` profile: optimising a library would take more time than it saves.
     ensure_no_failure(&run(sh, &chosen, &without_old_results(sh, 1, "dev")?)?).map(drop)
 }
 
@@ -63,7 +64,8 @@ pub(crate) fn many_seeds(sh: &Shell, figures: &mut Figures) -> Result<()> {
     Ok(())
 }
 
-/// A grading runs only some tests under this clock, so here the solutions are packages too.
+/// Stress-tests the Rafts under the real clock. A default grading runs only some tests under this
+/// clock, so here the solutions are built as packages, like the libraries.
 pub(crate) fn real_clock(sh: &Shell) -> Result<()> {
     let effort = without_old_results(sh, 1, "release")?;
     let flags = ["--clock", "real", "--jobs", "20"];

@@ -1,7 +1,8 @@
 //! Builds implementations, and counts their verdicts.
 //!
-//! The grader builds a solution as a submission, which shares its build of the framework. A library has
-//! dependencies that no submission may have, so cargo builds it in a workspace of its own.
+//! An implementation is either a solution of the lab, or an adapter for a Raft library. The grader
+//! builds a solution as a submission, which reuses the grader's build of the framework. A library
+//! has dependencies that no submission may have, so cargo builds it in a separate workspace.
 
 use std::collections::BTreeMap;
 use std::path::PathBuf;
@@ -20,13 +21,13 @@ pub(crate) struct Effort<'a> {
     pub(crate) seeds: u32,
     /// The cargo profile for libraries.
     pub(crate) profile: &'a str,
-    /// For the grading of the other solutions.
+    /// Extra flags for the grader, which tests the implementations that are not libraries.
     pub(crate) grader_flags: &'a [&'a str],
     /// The folder for results. The runs of a library resume from there.
     pub(crate) folder: &'a str,
 }
 
-/// The runs of one configuration.
+/// The number of runs of one configuration, and their verdicts.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub(crate) struct Tally {
     pub(crate) name: String,
@@ -49,7 +50,8 @@ impl Tally {
         }
     }
 
-    /// A planned run that did not happen, as for a crate that does not compile, counts as failed.
+    /// Counts the runs in a `grading.json`. A test without runs, as in a crate that does not
+    /// compile, counts as one failed run.
     fn of_grading(name: String, grading: &Value) -> Self {
         let mut tally = Tally { name, ..Tally::default() };
         for test in items(grading, "parts").iter().flat_map(|part| items(part, "tests")) {
@@ -68,7 +70,8 @@ fn items<'a>(object: &'a Value, key: &str) -> &'a [Value] {
 
 /// Tests each configuration under the virtual clock.
 pub(crate) fn run(sh: &Shell, all: &[Configuration], effort: &Effort<'_>) -> Result<Vec<Tally>> {
-    // The grader builds the submissions of one class in parallel.
+    // Grade the solutions that have the same tests as one class, so that the grader builds them in
+    // parallel.
     let mut classes: BTreeMap<&[String], Vec<&str>> = BTreeMap::new();
     for solution in all.iter().filter(|it| !it.of.library) {
         classes.entry(&solution.tests).or_default().push(&solution.of.name);
@@ -117,7 +120,8 @@ pub(super) fn stress(
     let trials = of.trials.map(|it| format!("--trials={it}"));
     let stress = cmd!(sh, "./grade.sh stress {tests...} --runs {seeds} {trials...} {flags...}");
 
-    // A log belongs to one program and its arguments.
+    // Name the log after a hash of the program and its arguments, so that only the same run resumes
+    // from it.
     let inputs =
         crc32fast::hash(&[sh.read_binary_file(&battery)?, stress.to_string().into()].concat());
     let log = format!("{}/{}-{inputs:08x}", effort.folder, configuration.name());
@@ -131,7 +135,7 @@ pub(super) fn stress(
     Ok(tally)
 }
 
-/// Returns the path of the battery.
+/// Builds the battery for an implementation, and returns the path of the executable.
 pub(super) fn build(
     sh: &Shell,
     of: &Implementation,

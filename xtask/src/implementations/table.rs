@@ -1,4 +1,4 @@
-//! Reads `selftest/implementations.toml`, which describes its keys.
+//! Reads `selftest/implementations.toml`. The comment at the top of that file explains its keys.
 
 use anyhow::{Context, Result};
 use serde::Deserialize;
@@ -51,7 +51,7 @@ pub(super) struct KnownBug {
 pub(super) enum Symptom {
     /// The name of a violation.
     Violation(String),
-    /// A part of the library's own message.
+    /// A part of the library's panic message.
     Panic(String),
 }
 
@@ -95,7 +95,7 @@ impl Configuration {
     }
 }
 
-/// Whether `name` is `test`, or its part.
+/// Whether `name` is the test `test`, or the part that contains it, such as `2A`.
 pub(super) fn includes(name: &str, test: &str) -> bool {
     name == test || test.split_once("::").is_some_and(|(part, _)| part == name)
 }

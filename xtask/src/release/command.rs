@@ -1,4 +1,4 @@
-//! The command line of a release, which ends by publishing the figures.
+//! The command line of `cargo xtask release`, which runs the steps and then publishes the figures.
 
 use std::path::PathBuf;
 
@@ -10,7 +10,8 @@ use super::table::STEPS;
 use crate::figures::Published;
 use crate::{steps, validate};
 
-/// For the partial results of a step. They never carry over to another version.
+/// The folder for the partial results of steps. Its name has the version, so that results never
+/// carry over to another version.
 pub(crate) const FOLDER: &str = concat!("target/release-", env!("CARGO_PKG_VERSION"));
 
 #[derive(clap::Args)]

@@ -36,17 +36,20 @@ impl<'a> Progress<'a> {
         Progress { sh, records }
     }
 
-    /// Removes only records, because the user may have chosen a folder with other files.
+    /// Deletes the records of these steps. It leaves the folder, because the user may have chosen
+    /// one with other files.
     pub(super) fn forget(&self, all: &[Step]) -> Result<()> {
         Ok(all.iter().try_for_each(|step| self.sh.remove_path(self.file(step)))?)
     }
 
-    /// Each version has a folder, because results never carry over to another.
+    /// The path of a step's record. Each version has its own folder, so that results never carry
+    /// over to another version.
     fn file(&self, step: &Step) -> PathBuf {
         self.records.join(env!("CARGO_PKG_VERSION")).join(step.name.replace("::", ".") + ".json")
     }
 
-    /// An interruption may leave half a record. Its step then runs again.
+    /// The record of a step, if it has passed. A record that an interruption left incomplete counts
+    /// as missing, so its step runs again.
     fn passed(&self, step: &Step) -> Option<Passed> {
         read_json(self.sh, self.file(step)).ok()
     }
@@ -55,7 +58,8 @@ impl<'a> Progress<'a> {
     pub(super) fn run(&self, all: &[Step], names: &[String]) -> Result<()> {
         let mut selected = steps::select(all, names)?;
         selected.retain(|step| !names.is_empty() || self.passed(step).is_none());
-        // After a failure or an interruption, an earlier pass must not count.
+        // Delete the old records first, so that they do not count if a step now fails or is
+        // interrupted.
         selected.iter().try_for_each(|step| self.sh.remove_path(self.file(step)))?;
         let command = format!("release --records {:?}", self.records);
         steps::run_all(&command, &selected, |step| self.run_step(step))
@@ -78,6 +82,7 @@ impl<'a> Progress<'a> {
         Ok(sh.write_file(self.file(step), record)?)
     }
 
+    /// Fails if the project has changed since any step passed.
     pub(super) fn ensure_none_is_older(&self, all: &[Step]) -> Result<()> {
         let head = commit(self.sh)?;
         let is_older = |step: &&Step| self.passed(step).is_some_and(|it| it.commit != head);
@@ -110,7 +115,7 @@ impl<'a> Progress<'a> {
         Ok(())
     }
 
-    /// Fails unless every step has passed.
+    /// Collects the figures of all steps. Fails unless every step has passed.
     pub(super) fn figures(&self, all: &[Step]) -> Result<Published> {
         let mut steps = BTreeMap::new();
         for step in all {
@@ -124,9 +129,9 @@ impl<'a> Progress<'a> {
     }
 }
 
-/// The last commit, and a checksum of the changes since.
+/// The hash of the last commit, and a checksum of the uncommitted changes if there are any.
 fn commit(sh: &Shell) -> Result<String> {
-    // The length of an abbreviation would depend on the other objects in a clone.
+    // Cut the hash here: the length of git's own abbreviation depends on the objects in the clone.
     let head = cmd!(sh, "git rev-parse HEAD").read()?.chars().take(8).collect();
     let diff = cmd!(sh, "git diff --full-index HEAD").output()?.stdout;
     Ok(if diff.is_empty() { head } else { format!("{head}+{:08x}", crc32fast::hash(&diff)) })
@@ -151,7 +156,7 @@ mod tests {
 
     const RECORDS: &str = "../records";
 
-    /// Each passes while its file exists.
+    /// Two steps, each of which passes if its file exists.
     const STEPS: &[Step] = &[
         Step::new("a::check", "", Action::Check(|sh| Ok(sh.read_file("check").map(drop)?))),
         Step::new(

@@ -132,7 +132,8 @@ mod tests {
 
     #[test]
     fn a_workflow_runs_every_check() {
-        // Figures need a quiet machine, and GitHub has real machines of the other platforms.
+        // The scheduled workflow need not run these groups. Figures need a quiet machine, and
+        // GitHub has real machines for the other platforms.
         let elsewhere = ["ci", "validate", "platforms", "reports", "bench"];
         let workflow = include_str!("../../../.github/workflows/scheduled.yml");
         for group in STEPS.iter().map(Step::group).filter(|it| !elsewhere.contains(it)) {

@@ -1,4 +1,5 @@
-//! Runs a validation.
+//! The command `cargo xtask validate`: runs the selected buggy and correct code, and checks the
+//! verdicts.
 
 use anyhow::{Result, ensure};
 use xshell::{Shell, cmd};
@@ -12,7 +13,7 @@ use crate::python;
 use crate::shell::VERDICTS;
 
 const FOLDER: &str = "target/validation";
-/// The seeds for each test of correct code.
+/// The number of seeds for each test of correct code.
 const SEEDS: u32 = 2;
 
 const NAMES: &str = "\
@@ -54,7 +55,7 @@ impl Args {
         }
         let version = cmd!(sh, "./grade.sh --version").read()?;
 
-        // A wrong verdict stops nothing, so that one run shows them all.
+        // Continue after a wrong verdict, so that one run shows them all.
         let mutants = mutants(sh, &selection)?;
         let has_all = mutants.len() == inventory.select(&[])?.names(Kind::Mutant).len();
         let mut results = vec![audit(sh, &mutants, has_all, figures), witnesses(sh, &selection)];
@@ -83,14 +84,16 @@ impl Args {
     }
 }
 
-/// Compares the facts in the mutants' failures with their real states.
+/// Runs the audit, which compares the facts in the mutants' failure reports with the servers' real
+/// states.
 fn audit(sh: &Shell, mutants: &[Row], has_all: bool, figures: &mut Figures) -> Result<()> {
     if mutants.is_empty() {
         return Ok(());
     }
     let mut arguments = vec![format!("{FOLDER}/reports")];
     arguments.extend(mutants.iter().map(|it| it.name.clone()));
-    // The failures of some rules have few facts that the audit can read, so its floor is for all mutants.
+    // The audit normally fails if it can read too few facts. That minimum applies only to the full
+    // set of mutants, because the failures of some rules have few readable facts.
     if !has_all {
         arguments.push("--allow-no-facts".to_owned());
     }

@@ -14,7 +14,7 @@ struct Matrix {
     rows: Vec<Row>,
 }
 
-/// A mutant or a variant.
+/// The results of one mutant or variant.
 #[derive(Clone, Default, Deserialize)]
 pub(crate) struct Row {
     pub(crate) name: String,
@@ -33,12 +33,12 @@ pub(crate) struct Row {
 #[derive(Clone, Deserialize)]
 pub(crate) struct Count {
     pub(crate) runs: usize,
-    /// Includes the failures from which a variant is exempt.
+    /// The failed runs of the test, including failures from which a variant is exempt.
     pub(crate) caught: usize,
 }
 
 impl Row {
-    /// A panic counts only if it is the bug itself.
+    /// Whether a test caught the mutant. A panic counts only if the panic is the mutant's bug.
     pub(super) fn is_caught(&self) -> bool {
         0 < self.caught || (self.panics && 0 < self.panicked)
     }

@@ -10,10 +10,11 @@ use xshell::Shell;
 use crate::implementations::{self, Configuration};
 use crate::shell::root;
 
-/// The kinds of things to validate. Their order is that of the run.
+/// The kinds of things to validate, in the order in which they run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Kind {
     Mutant,
+    /// A mutant with recorded runs that show that a latent violation can lead to harm.
     Witness,
     Variant,
     Reports,
@@ -23,7 +24,7 @@ pub(super) enum Kind {
 #[derive(Default)]
 pub(super) struct Selection {
     pub(super) items: BTreeSet<(Kind, String)>,
-    /// The parts and tests for correct code. `None` means all that apply.
+    /// The parts and tests to run on correct code. `None` means all that apply.
     pub(super) tests: Option<BTreeSet<String>>,
 }
 
@@ -78,7 +79,7 @@ impl Inventory {
         ensure!(shards.len() <= 1, "name only one shard");
         if let Some(shard) = shards.first() {
             let (index, count) = parse_shard(shard)?;
-            // Neighbours cost about the same, so the shards take turns.
+            // Neighbouring items cost about the same, so deal them out to the shards in turn.
             let items = Vec::from_iter(selection.items);
             let families = items.chunk_by(|a, b| a.0 == b.0 && family(&a.1) == family(&b.1));
             selection.items = families.skip(index - 1).step_by(count).flatten().cloned().collect();
@@ -150,7 +151,8 @@ impl Inventory {
     fn of_lab(&self, lab: u32) -> Selection {
         let is_in_lab = |part_or_test: &str| part_or_test.starts_with(&lab.to_string());
         let mut selection = self.buggy(|name| Letter::of(name).is_some_and(|it| it.lab == lab));
-        // Some witnesses are no mutants of the catalogue, so their names have no rule.
+        // The mutants of some witnesses are not in the catalogue, and their names contain no rule.
+        // Select those by their test.
         let witnesses = self.witnesses.iter().filter(|it| is_in_lab(&it.harm.test));
         selection.add(Kind::Witness, witnesses.map(|it| &it.mutant));
         selection.tests = Some(self.parts.iter().filter(|it| is_in_lab(it)).cloned().collect());
@@ -160,8 +162,9 @@ impl Inventory {
         selection
     }
 
-    /// The rule's mutants name its tests and its code. Libraries are left out, because their builds
-    /// take minutes.
+    /// Selects a rule's mutants and witnesses, and the correct code to compare them with. The
+    /// mutants determine which tests and which variants run. Libraries are left out, because their
+    /// builds take minutes.
     fn of_rule(&self, rule: &str) -> Selection {
         let mut selection = self.buggy(|name| rule_of(name) == rule);
         let mutants = self.catalogue.mutants().filter(|(of, _)| of.rule() == rule);
@@ -169,7 +172,7 @@ impl Inventory {
         selection.tests = Some(mutants.iter().flat_map(|it| it.tests.clone()).collect());
         let is_near = |variant: &&Variant| mutants.iter().any(|it| shares_code(variant, it));
         let mut variants = Vec::from_iter(self.catalogue.variants.iter().filter(is_near));
-        // Lab 1 has no other solutions, and few variants.
+        // Lab 1 has no other solutions and few variants, so run all of its variants.
         if Letter::of(rule).is_some_and(|it| it.lab == 1) {
             variants = self.catalogue.variants.iter().filter(|it| runs_in_lab(it, 1)).collect();
         }
@@ -193,7 +196,8 @@ impl Kind {
     }
 }
 
-/// For the grader, `E5b` also selects `E5b2`, so such mutants stay together.
+/// A mutant's name without its final number. The grader's filter `E5b` also selects `E5b2`, so such
+/// mutants must be selected together.
 fn family(name: &str) -> &str {
     if Letter::of(name).is_some() {
         name.trim_end_matches(|it: char| it.is_ascii_digit())
@@ -202,7 +206,7 @@ fn family(name: &str) -> &str {
     }
 }
 
-/// Whether both change one file of the reference, or both build on that of lab 5.
+/// Whether both change the same file of the reference, or both build on the reference of lab 5.
 fn shares_code(variant: &Variant, mutant: &Mutant) -> bool {
     match (variant.base, mutant.base) {
         (BaseSolution::Plain, BaseSolution::Plain) => {
