@@ -1,4 +1,4 @@
-// What the checked scripts use of the page's other scripts, for the type checker.
+// Declares the functions that the type-checked scripts use from the page's other scripts.
 declare function make(tag: string, attributes?: object, ...children: (Node | string)[]): HTMLElement;
 declare function draw(tag: string, attributes: object, parent?: Element): SVGElement;
 declare function drawLogs(servers: object[], about: number): HTMLElement;

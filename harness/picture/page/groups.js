@@ -1,5 +1,5 @@
-// A run with several groups: a column for each group, which opens into its servers, and the owners of
-// the shards over time. `src/columns.rs` makes the same columns for a terminal.
+// Draws a run with several groups: a column for each group, which expands into one for each server,
+// and the owners of the shards over time. `src/columns.rs` makes the same columns for a terminal.
 /* global make, draw, drawLogs, seconds, color */
 
 /** @typedef {{role?: string, term?: number, standing?: string, until?: number, log?: unknown}} Change */
@@ -13,7 +13,7 @@
 /** @typedef {{at: number, number: number, from: number, to: number, shards: number[]}} Move */
 
 /**
- * The picture with a lane for each group. The groups in `open` have one for each server.
+ * Converts a picture to one lane for each group. The groups in `open` keep a lane for each server.
  * @param {Picture} whole
  * @param {number[]} open
  * @returns {Picture}
@@ -51,8 +51,8 @@ function serverLeads(server) {
 }
 
 /**
- * An event of a server as one of its group. The work of the group's Raft becomes quiet, and the column
- * shows the state of its leader.
+ * Converts a server's event into an event of its group's column. Routine Raft steps become quiet
+ * events, which are hidden by default, and the column shows the state of the group's leader.
  * @param {Happening} event
  * @param {number} server
  * @param {Server[]} states
@@ -68,13 +68,13 @@ function asOfGroup(event, server, states) {
   return {...event, kind, words, now: {...first, until: event.now?.until}};
 }
 
-/** @returns {number[]} The groups that the address of the page opens. */
+/** @returns {number[]} The groups that are expanded, according to the page's URL. */
 function openGroups() {
   return (new URLSearchParams(location.hash.slice(1)).get("open") ?? "").split(",").filter(Boolean).map(Number);
 }
 
 /**
- * The head of a column. It opens or closes its group.
+ * Draws the head of a column, a button that expands or collapses its group.
  * @param {Column} column
  * @returns {HTMLElement}
  */
@@ -83,7 +83,7 @@ function drawColumnHead({name, group}) {
   const toggle = () => {
     const state = new URLSearchParams(location.hash.slice(1));
     state.set("open", (isOpen ? open.filter(other => other !== group) : [...open, group]).join());
-    state.delete("hide"); // The lanes get other numbers.
+    state.delete("hide"); // The lanes are renumbered, so the list of hidden lanes is obsolete.
     history.replaceState(null, "", `#${state}`);
     location.reload();
   };
@@ -92,8 +92,8 @@ function drawColumnHead({name, group}) {
 }
 
 /**
- * The latest leader among the servers of a group. A server in a later term may be a candidate that
- * is cut off, or may have deposed the leader, so the words name both.
+ * Describes the latest leader among the servers of a group. A server in a later term may be a
+ * candidate that is cut off, or may have deposed the leader, so the text names both.
  * @param {Server[]} servers
  * @returns {string}
  */
@@ -107,7 +107,7 @@ function leaderInWords(servers) {
 }
 
 /**
- * The logs of each group. Only those of the group `chosen` are unfolded.
+ * Draws the logs of each group. Only those of the group `chosen` are unfolded.
  * @param {Required<Picture>} whole
  * @param {Server[]} servers
  * @param {number | undefined} chosen
@@ -140,7 +140,8 @@ function movesOf(configs) {
 }
 
 /**
- * A band for each group, with a line for each shard while the group owns it, and an arrow for each move.
+ * Draws a band for each group, with a line for each shard while the group owns it, and an arrow for
+ * each move.
  * @param {Shards} shards
  * @param {number} end The time of the failure.
  * @returns {SVGElement}
@@ -195,7 +196,8 @@ function drawOwners({configs, arrivals, path}, end) {
 }
 
 /**
- * The owners over time, and next to them the path of the shard that the failure is about.
+ * Draws the owners of the shards over time, and next to them the path of the shard that the failure
+ * is about.
  * @param {Shards} shards
  * @param {number} end The time of the failure.
  * @returns {HTMLElement}

@@ -1,23 +1,23 @@
-// The real state of each server at the selected event.
+// Shows the real, recorded state of each server at the selected event.
 /* global make, seconds, drawSource */
 
 /** @typedef {{at: number, lane: number, state: string, kind: string, fields?: [string, string][], source?: string}} Update */
 /** @typedef {{value: string, before?: string, change?: Update}} Row */
-/** @typedef {Map<string, Map<string, Row> | null>} States By name. `null` stands for a gap. */
+/** @typedef {Map<string, Map<string, Row> | null>} States One server's states, by name. `null` marks a gap in the recording. */
 /** @typedef {{at: number, lane: number, place: number, kind?: string, cause?: number}} Happening */
-/** @typedef {{lane: number, since: number, until: number, change?: Update}} Moment Its changes are those after `since`. */
+/** @typedef {{lane: number, since: number, until: number, change?: Update}} Moment The state to show is that at `until`. Changes after `since` are highlighted. */
 
 /** A thread reacts to an event within this many microseconds, unless it is stalled. */
 const REACTION = 500;
 
 /**
- * The change that a click has asked for. The next table shows its moment.
+ * The change that the user has clicked on. The next call of `drawStates` shows its moment.
  * @type {Update | undefined}
  */
 let requestedChange;
 
 /**
- * The states of each lane at this time.
+ * The states of each lane at the time `until`.
  * @param {Update[]} updates
  * @param {number} until
  * @returns {Map<number, States>}
@@ -41,7 +41,8 @@ function statesAt(updates, until) {
 }
 
 /**
- * The moment of an event includes its server's reaction, which ends with that server's next event.
+ * The time span to show for an event. It includes the server's reaction to the event, but ends at
+ * that server's next event at the latest.
  * @param {Happening[]} events
  * @param {Happening} event
  * @param {(event: Happening) => boolean} isVisible
@@ -75,7 +76,8 @@ function drawField(name, {value, before, change}, isChanged, jump) {
 }
 
 /**
- * The parts of a field follow it, even if they have appeared later. The mere name of a struct is left out.
+ * Sorts the rows so that nested fields follow their parent, even if they appeared later. A parent's
+ * own row, which has only the name of its struct, is left out unless it has changed.
  * @param {Map<string, Row>} rows
  * @returns {[string, Row][]}
  */
@@ -104,7 +106,8 @@ function drawServerState(title, states, isNew, jump) {
 }
 
 /**
- * The table of the selected event's server, and those of the others. Nothing if the picture has no states.
+ * Draws the state of the selected event's server, and then those of the other servers. Returns no
+ * elements if the picture has no states.
  * @param {{events: Happening[], states?: Update[], servers: number, groups?: {name: string, servers: number}[], code?: import("./trail.js").Excerpt[]}} picture
  * @param {number} place The place of the selected event.
  * @param {Set<number>} visible The places of the events that pass the filters.
@@ -141,7 +144,8 @@ function drawStates({events, states = [], servers: count, groups, code = []}, pl
 }
 
 /**
- * Next to the real state, the inferred logs are folded away: they show what a correct server would have.
+ * Folds the inferred logs away, for a page that has the real state. They show only what a correct
+ * server would have.
  * @param {HTMLElement} inferred
  * @returns {HTMLElement}
  */

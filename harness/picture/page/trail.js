@@ -1,5 +1,5 @@
-// The submission's side of a failure: its trail, the source around each line, and the variables that
-// it watches.
+// Draws the parts of a failure that concern the submission's code: the trail (the events that led
+// to the failure), the source around each line, and the watched variables.
 /* global make */
 
 /** @typedef {{place: string, function?: string, first: number, lines: string[], marked?: number[]}} Excerpt */
@@ -8,7 +8,8 @@
 /** @typedef {{lane: number, at?: number, kind?: string, now?: {watched?: Record<string, string>}}} Watching */
 
 /**
- * A line of the submission. It unfolds into the source around it, if the picture has that.
+ * Draws a source location in the submission. It unfolds into the surrounding code, if the picture
+ * has that.
  * @param {Excerpt[]} code
  * @param {string} place
  * @param {boolean} isOpen
@@ -27,7 +28,7 @@ function drawSource(code, place, isOpen) {
 }
 
 /**
- * The fields that a step has changed.
+ * Draws a table of the fields that a step has changed.
  * @param {FieldChange[]} changes
  * @param {Excerpt[]} code
  * @returns {HTMLElement | string}
@@ -39,7 +40,7 @@ function drawChanges(changes, code) {
 }
 
 /**
- * The events that led to the failure, each with its line.
+ * Draws the events that led to the failure, each with its source line.
  * @param {TrailFact[]} trail
  * @param {Excerpt[]} code
  * @param {(fact: TrailFact) => (Node | string)[]} linked Turns the times in a fact into links.
@@ -51,8 +52,8 @@ function drawTrail(trail, code, linked) {
 }
 
 /**
- * The watched variables of each lane after the event at `place`. New values are hidden events, so those
- * that follow at the same moment count too.
+ * The watched variables of each lane after the event at `place`. Each new value is a separate,
+ * hidden event, so the values that directly follow at the same time count too.
  * @param {Watching[]} events
  * @param {number} place
  * @returns {Map<number, Map<string, string>>}
@@ -73,7 +74,7 @@ function watchedAt(events, place) {
 }
 
 /**
- * A table with the watched variables of each server.
+ * Draws a table with the watched variables of each server.
  * @param {{events: Watching[], servers: number, others: string, groups?: {name: string, servers: number}[]}} picture
  * @param {number} place
  * @returns {HTMLElement | string}
@@ -89,12 +90,12 @@ function drawWatched({events, servers, others, groups}, place) {
 }
 
 /**
- * The event at which a picture opens: the failure if an event has broken a rule, or else the last event
- * that the trail names. After that one, a run that hangs has only its wait for the limit.
+ * The event at which a picture opens: the failure if an event has broken a rule, or else the last
+ * event that the trail names. After that event, a run that hangs only waits for its time limit.
  * @template {{cause?: number}} Event
  * @param {Event[]} events
  * @param {Event} failure
- * @param {(Event | string)[]} trail Its words and the events that they link to. No filter hides these.
+ * @param {(Event | string)[]} trail The pieces of its text, and the events that it links to. No filter hides these.
  * @returns {Event}
  */
 function openingOf(events, failure, trail) {

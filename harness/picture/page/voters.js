@@ -4,7 +4,7 @@
 /** @typedef {{voters?: string, is_spare?: boolean}} Voting */
 
 /**
- * For each server: its name, whether it votes, and the voters that it has named last.
+ * A row for each server: its name, whether it votes, and the set of voters that it last reported.
  * @param {Voting[]} servers
  * @returns {string[][]}
  */
