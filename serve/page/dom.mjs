@@ -15,7 +15,8 @@ export function find(parent, selector, type) {
 }
 
 /**
- * Changes only a text that differs, so that the reader can select it.
+ * Sets the text of an element, but only if it differs, so that a refresh keeps the user's
+ * selection.
  * @param {ParentNode} parent
  * @param {string} selector
  * @param {string} text
@@ -39,7 +40,7 @@ export function make(tag, className, ...children) {
 }
 
 /**
- * Replaces only children that differ, for the same reason as `write`.
+ * Sets the children of an element. Like `write`, it replaces only those that differ.
  * @param {Element} parent
  * @param {Element[]} children
  */
@@ -53,7 +54,7 @@ export function fill(parent, children) {
 }
 
 /**
- * The class that gives a term or a side one of the style sheet's six colours.
+ * The CSS class that gives a term, or a side of a partition, one of the style sheet's six colours.
  * @param {number} number
  * @returns {string}
  */

@@ -5,7 +5,7 @@ import { colour, fill, make } from "./dom.mjs";
 const COLUMNS = 7;
 
 /**
- * The last index that the row leaves to its snapshot.
+ * The last index that a row shows as part of its snapshot, and not as an entry.
  * @param {Log} log
  * @returns {number}
  */
@@ -15,7 +15,8 @@ function foldedUpTo(log) {
 }
 
 /**
- * Each log gets its end, its commit index and what follows that. The newest entries fill the rest.
+ * Chooses the indexes that get a column: for each log its last index, its commit index, the index
+ * after that, and any overwritten index. The newest entries fill the remaining columns.
  * @param {Log[]} logs
  * @returns {number[]}
  */
@@ -28,7 +29,7 @@ function chooseIndexes(logs) {
     indexes.filter(index => wanted.includes(index)).forEach(index => chosen.add(index));
     all.push(...indexes);
   }
-  // A crossed-out entry is next to its replacement, so it takes the room of a column.
+  // A crossed-out entry is drawn next to its replacement, so it takes the room of another column.
   const widened = new Set(logs.flatMap(log => log.overwritten?.index ?? []));
   for (const index of all.sort((one, other) => other - one)) {
     if (chosen.size + widened.size < COLUMNS) chosen.add(index);

@@ -7,7 +7,8 @@ const ENDED_MAX = 6;
 /** @typedef {Operation & {server: number, process: number}} Row */
 
 /**
- * The oldest is first. The page keeps them, because a server forgets its own when it restarts.
+ * The operations, oldest first. The page keeps them, because a server forgets its operations when
+ * it restarts.
  * @type {Map<string, Row>}
  */
 const rows = new Map();
@@ -20,7 +21,7 @@ function update(servers) {
     for (const operation of inside?.operations ?? []) {
       const key = `${process} ${operation.number}`;
       listed.add(key);
-      // An end counts as news, so the operation moves to the top.
+      // Insert an operation again when it ends, so that it moves to the top of the table.
       if (rows.get(key)?.result !== operation.result) rows.delete(key);
       rows.set(key, { ...operation, server, process });
     }

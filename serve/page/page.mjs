@@ -145,7 +145,8 @@ find(document, "#split", HTMLButtonElement).addEventListener("click", () => {
 
 find(document, "#heal", HTMLButtonElement).addEventListener("click", () => send("heal the network", "POST", "heal"));
 
-// Enter would press the first button, which ignores the value.
+// In this field, Enter means Put. By default it would press the first button, Get, which ignores
+// the value.
 valueField.addEventListener("keydown", event => {
   if (event.key !== "Enter" || event.isComposing) return;
   event.preventDefault();

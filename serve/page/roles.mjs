@@ -1,7 +1,8 @@
 // The role of each server. A leader that is cut off does not know of its successor, but the page does.
 
 /**
- * The term in which each process was found stale. It stays so if its successor is killed.
+ * For each process, the term in which it was found to be a stale leader. It stays stale even if its
+ * successor is killed.
  * @type {Map<number, number>}
  */
 const staleTerms = new Map();

@@ -50,7 +50,7 @@ fn only_a_post_of_the_own_page_kills_a_server() {
     assert!(servers(&cluster)[0]["process"].is_null(), "server 0 is down");
     assert_eq!(cluster.ask("PUT /servers/1/kv?..", "two are a majority").0, 204);
 
-    // The write after this needs server 0, so its connections must have come back.
+    // The read below needs server 0 for a majority, so its connections must have come back.
     cluster.ask("POST /servers/0/restart", "");
     cluster.ask("POST /servers/1/cut-off", "");
     assert_eq!(cluster.ask("GET /servers/2/kv?..", ""), (200, "two are a majority".to_owned()));

@@ -8,7 +8,7 @@ use std::sync::atomic::{AtomicU16, Ordering::Relaxed};
 use std::time::{Duration, Instant};
 
 pub(crate) const PROGRAM: &str = env!("CARGO_BIN_EXE_lab-serve");
-/// Only a broken program takes this long.
+/// The limit for every wait. Only a broken program takes this long.
 const TIMEOUT: Duration = Duration::from_secs(60);
 
 /// A free port that no other test gets, and that the system gives to no outgoing connection.
@@ -20,7 +20,7 @@ pub(crate) fn free_port() -> u16 {
     ports.take(1000).find(is_free).expect("a free port")
 }
 
-/// `serve` for server `me` of `peers`, with HTTP on any port.
+/// The `serve` command for server `me` of `peers`, with HTTP on any port.
 pub(crate) fn serve(me: u8, peers: &str, data: &Path) -> Command {
     let mut command = Command::new(PROGRAM);
     command.args(["serve", "--me", &me.to_string(), "--peers", peers, "--http", "0"]);
@@ -60,7 +60,8 @@ impl Running {
         running
     }
 
-    /// `line` is the method and the path.
+    /// Sends an HTTP request, and returns the status and the body. `line` is the method and the
+    /// path.
     pub(crate) fn ask(&self, line: &str, body: impl AsRef<[u8]>) -> (u16, String) {
         self.ask_with(line, "Host: localhost\r\n", body.as_ref())
     }

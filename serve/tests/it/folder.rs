@@ -17,7 +17,7 @@ fn writes_survive_kills_with_and_without_a_snapshot() {
         let server = Running::start(single.command().args(["--snapshot-above", snapshot_above]));
         assert_eq!(server.ask("POST /kv/k", value).0, 204);
     }
-    // If a new clerk had the ID of an old one, its first write would count as a repetition.
+    // If a new clerk had the ID of an old one, its first write would count as a duplicate.
     assert_eq!(single.start().ask("GET /kv/k", "").1, "ab");
 }
 
@@ -60,7 +60,7 @@ fn a_wrong_folder_is_refused_and_stays_as_it_is() {
     assert_eq!(moved.ask("GET /kv/k", "").1, "v");
 }
 
-/// A limit of the file size stands for the full disk.
+/// A limit on the file size simulates the full disk.
 #[test]
 fn a_full_disk_stops_the_server_and_loses_no_acknowledged_write() {
     let single = Single::new();

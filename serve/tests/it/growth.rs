@@ -18,7 +18,7 @@ fn growing_data_is_written_only_a_few_times_and_gets_a_warning() {
     put(0..80);
     let before = written_bytes();
     put(80..176);
-    // With a limit that stays at 64 KiB, each of these writes is followed by a whole snapshot.
+    // If the log size limit stayed at 64 KiB, a whole snapshot would follow each of these writes.
     let added = 96 * value.len() as u64;
     let written = written_bytes() - before;
     assert!(written < 40 * added, "{written} bytes were written for {added} new ones");
@@ -38,7 +38,7 @@ fn a_chosen_limit_stays_and_causes_no_restart() {
     for key in 0..32 {
         assert_eq!(server.ask(&format!("PUT /kv/{key}"), "v".repeat(65_536)).0, 204);
     }
-    std::thread::sleep(std::time::Duration::from_millis(300)); // It looks at the size three times.
+    std::thread::sleep(std::time::Duration::from_millis(300)); // three checks of the size
     assert_eq!(server.ask("PUT /kv/a", "1").0, 204);
     assert_eq!(status(&server)["term"], 1);
 }

@@ -48,7 +48,8 @@ impl Link {
     }
 }
 
-/// Gives the bytes of `near` to `enqueue`, and then no bytes. The way back is fast.
+/// Passes the bytes from `near` to `enqueue`, and an empty vector at the end of the stream. Bytes
+/// in the other direction are copied without delay.
 fn join(
     near: TcpStream,
     far: TcpStream,
