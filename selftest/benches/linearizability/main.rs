@@ -1,4 +1,4 @@
-//! The cost of the linearizability checker: CPU time of one thread, steps and memory.
+//! Measures the linearizability checker: CPU time of one thread, steps and memory.
 //!
 //! Run `cargo bench -p lab-selftest --bench linearizability`. With `--profile dev` it measures the
 //! battery as students build it. With `-- --json`, each result is a line of JSON.
@@ -13,7 +13,7 @@ use serde_json::json;
 use workload::{FIFTY_CLIENTS, Fault, Workload};
 
 const SEEDS: u64 = 20;
-/// For histories that take long to create or to check.
+/// The number of seeds for histories that take long to create or to check.
 const FEW_SEEDS: u64 = 5;
 
 fn main() {

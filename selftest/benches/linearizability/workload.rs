@@ -17,7 +17,7 @@ pub(crate) struct Workload {
     pub(crate) keys: usize,
     /// How many of a hundred operations are gets.
     pub(crate) gets_percent: u32,
-    /// How many are puts; the rest are appends.
+    /// How many of a hundred operations are puts. The rest are appends.
     pub(crate) puts_percent: u32,
     /// How many of a hundred operations are served at once, before all operations that wait. The
     /// other clients wait long, so many operations overlap.
@@ -43,7 +43,7 @@ pub(crate) enum Fault {
     StaleRead,
 }
 
-/// The fault is in the last `LATE` operations.
+/// The stale read returns during the last `LATE` operations of the history.
 const LATE: usize = 400;
 
 struct Waiting {

@@ -31,8 +31,8 @@ fn virtual_order(test: &str, seed: u64) -> Order {
     order(test, lab_record::Clock::Virtual, seed)
 }
 
-/// Runs the battery with this text on its stdin, and with this value of the variable that announces
-/// orders.
+/// Runs the battery with `input` on its stdin. `way` is the value of the environment variable that
+/// tells the battery to expect orders.
 fn ordered(way: &str, input: &str) -> ProcessOutput {
     ordered_of("reference", way, input)
 }

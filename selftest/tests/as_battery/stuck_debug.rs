@@ -27,7 +27,7 @@ pub(crate) fn trials() -> Vec<Trial> {
         })
     };
     let mut trials = vec![trial("debug-blocks")];
-    // Only the safety net survives a stack overflow long enough to tell its place.
+    // Only labrt's safety net can catch a stack overflow and report where it happened.
     if cfg!(all(target_os = "linux", target_env = "gnu")) {
         trials.push(trial("debug-recurses"));
     }

@@ -7,7 +7,8 @@ use std::process::Command;
 
 use parking_lot::ReentrantMutex;
 
-/// The commands share one folder of logs, so they take turns. A test that reads a log keeps its turn.
+/// Serializes the commands, which share one folder of logs. A test that reads a log holds this lock
+/// until it has done so.
 static TURN: ReentrantMutex<()> = ReentrantMutex::new(());
 
 fn root() -> PathBuf {
@@ -289,10 +290,12 @@ fn mistakes_of_membership_are_caught_and_their_trails_show_them() {
     assert_trails("5C", &bugs);
 }
 
-/// Only the trail leads to these bugs: a clue for their rule would help no other one.
+/// The mutants whose reports need not guess their rule. Only the trail leads to these bugs, because
+/// a heuristic for one of them would help with no other bug.
 const WITHOUT_GUESS: [&str; 4] = ["Q1f", "Q1g", "Q2a", "J3d"];
 
-/// A grading with `tests` catches each mutant, tells its fact, and points to its rule.
+/// Checks that a grading with `tests` catches each mutant, reports the given fact, and points to
+/// the mutant's rule.
 fn assert_trails(tests: &str, bugs: &[(&str, &str)]) {
     let _turn = TURN.lock();
     let flags = ["mutants", "--tests", tests, "--gradings", "1", "--seeds", "10"];
@@ -323,7 +326,8 @@ fn the_extended_reference_passes_labs_2_to_5() {
     }
 }
 
-/// The next candidate of the test ends each of this variant's pre-votes, so it never campaigns.
+/// In this test, the next candidate interrupts each pre-vote of the variant, so the variant never
+/// starts a real election.
 #[test]
 fn a_pre_vote_shows_that_the_election_timer_has_run_out() {
     let out = grade(&[

@@ -8,9 +8,9 @@ use lab_mutants::{Catalogue, apply};
 use lab_record::{Failure, causes};
 use serde_json::Value;
 
-/// Together they have harm, timeouts, minor failures and earlier violations.
+/// Mutants whose failures together cover harm, timeouts, minor failures and earlier violations.
 const MUTANTS: [&str; 4] = ["A2a", "C4a", "E5a", "P1a"];
-/// The fields whose text may have a space although it is no sentence.
+/// The fields that `scramble` skips. They may contain a space, but are not sentences.
 const NAMES: [&str; 6] = ["family", "name", "replay", "lines", "function", "test"];
 
 fn root() -> PathBuf {
@@ -32,7 +32,7 @@ fn write_class(folder: &Path) {
     }
 }
 
-/// Gives each sentence another text and another length. Equal sentences become different ones.
+/// Replaces each sentence with a text of another length. Equal sentences get different texts.
 fn scramble(value: &mut Value, count: &mut usize) {
     match value {
         Value::String(text) if text.contains(' ') => {

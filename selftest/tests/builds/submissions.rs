@@ -34,9 +34,9 @@ fn the_least_and_the_most_optimised_build_have_the_same_runs() {
     assert_eq!(least, most);
 }
 
-/// Grades 2A of some copies of the reference, each with more code in its `lib.rs`. Each has its name,
-/// that code, the status and the points that it must get, and some words of each rewrite that must be
-/// reported. `services` calls its `probe`, if it has one.
+/// Grades 2A for copies of the reference, each with extra code in its `lib.rs`. An entry of `class`
+/// has a name, that code, the expected status and points, and a phrase from each rewrite that the
+/// grader must report. If the code defines `probe`, then `services` calls it.
 fn assert_grades(folder: &str, class: &[(&str, &str, &str, &[&str])]) {
     let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("..");
     let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join(folder);
@@ -93,7 +93,8 @@ fn the_crate_log_takes_no_name_away_and_its_level_is_refused() {
     );
 }
 
-/// Release 0.3.1 had no `labrt::watch!` and no `labapi::Versioned`. The types show which name wins.
+/// Release 0.3.1 had no `labrt::watch!` and no `labapi::Versioned`. The types show which item a
+/// name resolves to.
 #[test]
 fn a_new_name_of_the_lab_takes_no_name_away_from_a_glob() {
     let own_macro = "macro_rules! watch { () => { 7 }; }

@@ -93,7 +93,7 @@ fn the_meter_changes_no_step() {
     assert_eq!(plain.event_hash, measured.event_hash);
 }
 
-/// Each coverage point must occur in at least that many of `trials`.
+/// Checks that each coverage point occurs in at least as many of the `trials` as `floors` demands.
 #[track_caller]
 fn assert_reaches(scenario: fn(&Lab), trials: u32, floors: &[(&[Circumstance], u64)]) {
     let coverage = measure(scenario, trials);
@@ -141,7 +141,8 @@ fn each_phase_of_lab_5_meets_the_events_of_the_other_features() {
 
     let events = [ReadCall, TransferCall, ChangeCall, VoteRequest, Snapshot, Crash];
     let pairs = LAB_5_PHASES.iter().flat_map(|phase| events.map(|event| vec![*phase, event]));
-    // The reference sends a heartbeat before a snapshot, which ends the reads. Only leaders get targets.
+    // These two are not demanded. The reference sends a heartbeat before a snapshot, and that ends
+    // the waiting reads. Only leaders are given a target configuration.
     let unlikely = [vec![ReadWaits, Snapshot], vec![NonVoter, ChangeCall]];
     let further = [
         vec![PreVoting, Snapshot],

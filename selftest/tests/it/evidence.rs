@@ -54,7 +54,8 @@ fn a_wrong_answer_shows_its_request() {
     assert!(answer.contains("vote_granted: true"), "{failure}");
 }
 
-/// The reference behind a thread that drops all apply messages. It ends at the first one, or never.
+/// The reference, with a thread that drops all its apply messages. With `ENDS`, that thread exits
+/// at the first message.
 struct Swallows<const ENDS: bool>(raft::Raft, #[allow(dead_code)] Sender<ApplyMsg>);
 
 impl<const ENDS: bool> Behaviour for Swallows<ENDS> {
@@ -143,7 +144,8 @@ fn each_hint_names_the_page_with_its_rule() {
     }
 }
 
-/// The reference with a log and a watched variable. The arguments of its log take a lock.
+/// The reference with a log message and a watched variable. Evaluating the message's arguments
+/// takes a lock.
 struct Talks(raft::Raft, Mutex<u32>);
 
 impl Behaviour for Talks {

@@ -22,7 +22,7 @@ fn test_named(name: &str) -> Test {
     *TESTS.iter().find(|test| test.name == name).expect("a test of the table")
 }
 
-/// A trial draws a parameter only at the place where it uses the value.
+/// A trial draws a parameter only where it uses the value, so a drawn value counts as used.
 #[test]
 fn the_trials_use_both_ends_of_each_dimension() {
     let tests: [(_, fn(&Lab), _); 4] = [
@@ -45,7 +45,7 @@ fn the_trials_use_both_ends_of_each_dimension() {
     }
 }
 
-/// The limits of the cost must not cut the largest values short in every trial.
+/// The limits on a trial's cost must not keep the largest values out of every trial.
 #[test]
 fn the_largest_values_show_in_the_network() {
     static REQUEST_BYTES: AtomicUsize = AtomicUsize::new(0);

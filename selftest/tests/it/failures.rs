@@ -15,8 +15,8 @@ fn run<B: Behaviour>(name: &str) -> TestRun {
     run_test(test, submission::<B>(), &RunConfig::virtual_time(7))
 }
 
-/// The same scenario as a targeted test, which ends at the first of these violations. A Raft that never
-/// elects a leader would otherwise fail for that harm.
+/// Runs the test `name` as a targeted test that ends at the first of `breaches`. Otherwise a Raft
+/// that never elects a leader would fail for that instead.
 fn run_aimed_at<B: Behaviour>(name: &str, breaches: &'static [Breach]) -> TestRun {
     let test = TESTS.iter().find(|test| test.name == name).expect("a test of the table");
     let test =
@@ -114,7 +114,7 @@ fn entries_delivered_under_the_lock_deadlock_with_the_snapshot() {
     assert!(run.text.contains("locks   '"), "the text names the locks: {}", run.text);
 }
 
-/// The run must break `rule`. The text must also name `second` if there is one, and no other.
+/// Checks that the run fails for `rule`, and that its only guess is `second`, if any.
 #[track_caller]
 fn names(run: &TestRun, rule: &str, second: Option<&str>) {
     assert_eq!((run.verdict, run.rule), (Verdict::Fail, Some(rule)), "{}", run.text);

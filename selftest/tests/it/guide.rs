@@ -28,7 +28,7 @@ fn explained() -> Vec<String> {
     anchors.filter_map(|rest| rest.split_once('"')).map(|(id, _)| id.to_owned()).collect()
 }
 
-/// Words that look like a rule: `C4`, not `2C`, `Clock` or `C4x`.
+/// The words in `text` that look like a rule ID: `C4`, but not `2C`, `Clock` or `C4x`.
 fn rules_named(text: &str) -> BTreeSet<String> {
     let message = text.split(|symbol: char| !symbol.is_alphanumeric() && symbol != '_');
     let is_rule = |word: &&str| {

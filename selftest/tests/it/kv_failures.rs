@@ -41,7 +41,7 @@ fn shape(run: &TestRun) -> String {
         }
         shape
     };
-    // A long line goes on in the next one, at a place that depends on its numbers.
+    // Join wrapped lines, because the place of a line break depends on the numbers in the line.
     let mut lines: Vec<String> = Vec::new();
     for line in run.text.lines() {
         match (line.len() - line.trim_start().len(), lines.last_mut()) {
@@ -85,7 +85,7 @@ fn operations_take_too_long() {
     insta::assert_snapshot!(shape(&run));
 }
 
-/// Its clerk always begins with the first server, and then tries one after another.
+/// The fake service's clerk always begins with the first server, and then tries one after another.
 #[test]
 fn clients_do_not_remember_the_leader() {
     let run = run::<Nothing>("3X::remembered_leader", 7);
@@ -95,7 +95,8 @@ fn clients_do_not_remember_the_leader() {
     assert_eq!(run.rule, Some("K7"), "{}", run.text);
 }
 
-/// Two operations wait at the same server. If the first one ends, the server does answer.
+/// Two operations wait at the same server. If the first one returns, the server evidently does
+/// answer.
 #[test]
 fn an_operation_at_a_reused_index_is_told_from_a_server_that_never_answers() {
     fn run<const CLIENT: u32>() -> TestRun {

@@ -122,7 +122,7 @@ fn a_clerk_must_say_maybe_if_and_only_if_it_cannot_know() {
     assert_breach(&run("1X::same_value", misreporting::<MAYBE, DONE>()), Breach::WRONG_OUTCOME);
 }
 
-/// The reference's clerk, which says `Maybe` for a put that has taken long, as a retried one has.
+/// The reference's clerk, but it returns `Maybe` for each slow put, such as one that was retried.
 struct Cautious(kvsrv::Clerk);
 
 impl VersionedClerk for Cautious {
@@ -180,7 +180,7 @@ fn a_lock_that_never_waits_gets_two_holders() {
     assert_breach(&run("1B::many_lockers", submission), Breach::TWO_HOLDERS);
 }
 
-/// A clerk that stops to listen for the reply to a put after 50 ms, and then pauses.
+/// A clerk that stops waiting for the reply to a put after 50 ms, and then pauses.
 struct Impatient(kvsrv::Clerk, KvClient);
 
 impl VersionedClerk for Impatient {

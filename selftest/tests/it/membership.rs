@@ -27,7 +27,7 @@ fn assert_each_test_finds<R: Raft>(breach: Breach) {
     }
 }
 
-/// The extended reference with one of these gaps.
+/// The extended reference, with one piece missing. `GAP` is one of the constants below.
 struct Unfinished<const GAP: u8>(extended_raft::Raft);
 
 const NO_CHANGE_VOTERS: u8 = 0;

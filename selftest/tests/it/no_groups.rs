@@ -10,10 +10,10 @@ use lab_tests::{Submission, TESTS, Test, TestRun, Verdict, run_test};
 use labapi::{Controller, Directory, SHARD_COUNT, ShardKvClerk, shard_of};
 use labrt_host::RunConfig;
 
-/// The appends that all clerks with each `LOSSES` have lost.
+/// The total number of appends that the clerks have dropped, indexed by `LOSSES`.
 static LOST: [AtomicU32; 3] = [const { AtomicU32::new(0) }; 3];
 
-/// When all groups have left, it loses this many appends to each shard.
+/// A clerk that drops `LOSSES` appends to each shard when all groups have left.
 struct Losing<const LOSSES: usize> {
     clerk: shardkv::Clerk,
     controller: Arc<dyn Controller>,

@@ -5,7 +5,8 @@ use lab_picture::{Picture, Standing};
 use lab_tests::TESTS;
 use labrt_host::RunConfig;
 
-/// The term of each server, and the end of its line in the text of a failure, from the picture.
+/// Derives from the picture each server's term, and how the server's line in the failure's text
+/// must end.
 fn servers(picture: &Picture) -> Vec<(u64, String)> {
     let state = |lane: usize| {
         let mut standing = "";

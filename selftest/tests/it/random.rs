@@ -14,7 +14,8 @@ fn run(test: Test, trials: u32, seed: u64) -> TestRun {
     run_test(&test, reference, &RunConfig::virtual_time(seed))
 }
 
-/// Each coverage point must occur in at least that many of a hundred trials of the reference.
+/// Checks that each coverage point occurs in at least as many of the reference's hundred trials as
+/// `floors` demands.
 #[track_caller]
 fn assert_reaches(name: &str, floors: &[(Situation, u32)]) {
     let test = TESTS.iter().find(|test| test.name == name).expect("a test of the table");
@@ -58,7 +59,7 @@ fn clients_reach_the_rare_situations_of_a_service() {
     assert_reaches("3R::faults", &floors);
 }
 
-/// Fails in one trial of four, if it takes the steps 7 and 23 of forty.
+/// A scenario of forty steps. If it takes both step 7 and step 23, it fails in one trial of four.
 fn needs_two_steps(lab: &Lab) {
     let mut taken = Vec::new();
     for step in 0..40 {

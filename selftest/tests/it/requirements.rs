@@ -12,7 +12,7 @@ const LOCK_RULES: [&str; 3] = ["L4", "L6", "L7"];
 
 /// The checks that a page is compared with.
 struct Checks {
-    /// Each rule that a violation proves or lists first, and the name of one such violation.
+    /// Each rule that some kind of violation lists first, and the name of one such violation.
     breaches: BTreeMap<&'static str, &'static str>,
     /// The rules that are checked in another way. They may state a requirement.
     others: BTreeSet<&'static str>,
@@ -33,7 +33,7 @@ enum Form {
     Requirement {
         is_empty: bool,
     },
-    /// Its anchor is in a blockquote.
+    /// Advice has its anchor in a blockquote.
     Advice {
         is_below_rule: bool,
     },
@@ -58,7 +58,7 @@ fn forms(page: &str) -> BTreeMap<&str, Form> {
     found
 }
 
-/// Each way in which the rules of `page` disagree with `checks`, or lack their form.
+/// A message for each rule of `page` that disagrees with `checks`, or has the wrong form.
 fn complaints(page: &str, checks: &Checks) -> Vec<String> {
     let complaint = |(id, form)| match (form, checks.breaches.get(id)) {
         (Form::Requirement { is_empty: true }, _) => {

@@ -53,8 +53,8 @@ fn run<B: Behaviour>() {
     lab_tests::run_test(test.expect("a test"), submission::<B>(), &config);
 }
 
-/// Runs this in a process of its own, which the run must end, and returns what the process prints.
-/// Use this once in a test.
+/// Calls `run` in a child process, which the run must end, and returns that process's output. A
+/// test can call this only once.
 fn last_output<P: FnOnce()>(run: P) -> String {
     const CHILD: &str = "LAB_TESTS_CHILD";
     // The name of the closure's type is the crate's name, the test's name and `{{closure}}`.

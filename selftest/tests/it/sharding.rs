@@ -43,7 +43,7 @@ impl ShardKvClerk for Doubling {
     }
 }
 
-/// Sends no move.
+/// A controller clerk that drops each request to move a shard.
 struct Immovable(shardctrler::Clerk);
 
 impl CtrlerClerk for Immovable {

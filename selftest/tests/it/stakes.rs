@@ -12,12 +12,12 @@ fn run(test: Test, submission: Submission) -> TestRun {
     run_test(&test, submission, &RunConfig::virtual_time(7))
 }
 
-/// The servers start elections, and save nothing. That does no harm.
+/// A test in which the servers only start elections. Unsaved state does no harm in it.
 fn idle(rules: &'static [&'static str]) -> Test {
     Test::new("2H::idle", "", rules, |lab| lab.cluster(3, Net::Reliable).sleep_ms(2000))
 }
 
-/// The same, but a server restarts at the end.
+/// Like `idle`, but a server restarts at the end.
 fn idle_then_restart(rules: &'static [&'static str]) -> Test {
     Test::new("2H::restart", "", rules, |lab| {
         let cluster = lab.cluster(3, Net::Reliable);
@@ -62,7 +62,7 @@ fn elsewhere_a_hazard_is_one_warning_that_names_a_test_which_it_fails() {
     assert!(warnings[0].contains("(rule P1)"), "{warnings:?}");
 
     let named = TESTS.iter().find(|test| warnings[0].contains(test.name)).expect("it names a test");
-    // This Raft elects nobody, so the test must end before that harm.
+    // This Raft elects nobody, so the test must end before it would fail for that.
     let failed = without_saves(Test { names_costs: false, ..*named });
     assert_eq!(failed.violation.map(|it| it.breach), Some(Breach::UNSAVED_TERM), "{}", failed.text);
 }
@@ -102,7 +102,7 @@ fn a_seed_that_misses_the_situation_costs_nothing() {
 
 #[test]
 fn each_group_of_a_run_has_its_own_checkers() {
-    // Both groups elect a leader of term 1, and commit another command at index 1.
+    // Both groups elect a leader of term 1, and commit different commands at index 1.
     let passed = with_reference(|lab| {
         for cluster in [lab.cluster(3, Net::Reliable), lab.cluster(3, Net::Reliable)] {
             cluster.agree(3);

@@ -116,7 +116,7 @@ fn a_form_of_its_own_is_plain_text() {
     assert_eq!(Picture::of_page(&lab_picture::page(&picture)), Some(picture));
 }
 
-/// It violates an invariant, and does no harm.
+/// A state whose term decreases. That violates an invariant, but does no harm.
 #[derive(Debug)]
 struct FallingTerm {
     current_term: u64,

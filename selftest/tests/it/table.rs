@@ -11,7 +11,7 @@ fn there_are_the_51_classic_tests() {
     assert_eq!(counts, [3, 10, 8, 7, 14, 9], "tests in parts {parts:?}");
 }
 
-/// Classic tests may miss a bug that breaks these rules. So each must have a special test.
+/// Classic tests may miss a bug that breaks these rules, so each needs a targeted test.
 #[test]
 fn each_rule_that_classic_tests_may_miss_has_a_special_test() {
     let aimed: BTreeSet<_> =
@@ -77,7 +77,8 @@ fn rules_are_unique_and_say_something() {
     }
 }
 
-/// The grader accepts a file of points that lacks a test, because a course may keep an older one.
+/// The grader would not notice a missing test: it accepts such a points file, because a course may
+/// keep an older one.
 #[test]
 fn the_file_of_points_has_every_test() {
     let file: toml::Table = include_str!("../../../tests/grading.toml").parse().expect("TOML");

@@ -64,7 +64,7 @@ fn a_run_that_ignores_counts_goes_on_to_its_other_checks() {
     assert_eq!(breach(ignoring, reference()), Some(Breach::OPERATIONS_TOO_SLOW));
 }
 
-/// Its `start` takes no time, but a stall can hit each of its many critical sections.
+/// A Raft whose `start` takes no time, but has many critical sections that a stall can hit.
 struct LocksOften(Arc<Mutex<()>>);
 
 impl Behaviour for LocksOften {
@@ -74,7 +74,8 @@ impl Behaviour for LocksOften {
 
     fn start(&self, _: Vec<u8>) -> Result<Started, NotLeader> {
         for _ in 0..1000 {
-            // A thread that has often been stalled runs freely for a while.
+            // Use a new thread each time, because a thread that has often been stalled runs freely
+            // for a while.
             let lock = self.0.clone();
             let _ = labrt::thread::spawn(move || drop(lock.lock())).join();
         }

@@ -24,8 +24,8 @@ fn sources(krate: &str) -> Sources {
     sources
 }
 
-/// The changed lines in each file of `plain`. It has no line numbers and no context, so the same edit
-/// in both copies leaves it as it is.
+/// A diff of each file of `plain` with its extended copy. It has no line numbers and no context, so
+/// the same edit in both copies does not change it.
 fn difference(plain: &Sources, extended: &Sources) -> String {
     let mut text = String::new();
     for (name, old) in plain {

@@ -2,7 +2,7 @@
 
 use crate::features::packages;
 
-/// Those of `crates` that the library or the program of `package` is built with.
+/// The members of `crates` that `package` depends on, without its dev-dependencies.
 fn used_by<'a>(package: &str, crates: &[&'a str]) -> Vec<&'a str> {
     let all = packages(&["--package", package, "--edges=no-dev"]);
     let is_used = |name: &&str| all.iter().any(|line| line.split(' ').next() == Some(name));

@@ -14,10 +14,10 @@ const GAP: &str = "...";
 
 pub(crate) struct Act {
     name: &'static str,
-    /// It is empty at the beginning.
+    /// The act's working folder, which is empty at first.
     pub(crate) folder: PathBuf,
     blocks: Vec<Block>,
-    /// The place of a block, and one of its items.
+    /// The items that the act has tested, each with the place of its block.
     tested: RefCell<BTreeSet<(String, String)>>,
 }
 
@@ -34,7 +34,7 @@ impl Deref for Quote {
 }
 
 impl Quote {
-    /// The same with `new` in place of `old`, as for another part, or for fewer runs.
+    /// This quote with `new` in place of `old`, for example to run another part, or fewer runs.
     #[track_caller]
     pub(crate) fn with(&self, old: &str, new: &str) -> Self {
         assert!(self.contains(old), "the page no longer has `{old}` in `{}`", self.0);
@@ -55,8 +55,8 @@ impl Act {
         Act { name, folder, blocks: blocks(), tested: RefCell::default() }
     }
 
-    /// The item of `page` that is `beginning`, or else the one that begins so: a command, or the text
-    /// of any other block.
+    /// Finds the item of `page` that equals `beginning`, or else starts with it, and records it as
+    /// tested. An item is a shell command, or the whole text of any other code block.
     #[track_caller]
     pub(crate) fn quote(&self, page: &str, beginning: &str) -> Quote {
         let mut found = self.items(page, beginning);
@@ -96,7 +96,7 @@ impl Act {
         assert!(shows(&sample, &output.text), "the sample of {page} is not in\n{output}");
     }
 
-    /// The same for output whose numbers differ each time.
+    /// Like `compare`, for output whose numbers differ each time.
     #[track_caller]
     pub(crate) fn compare_without_digits(&self, page: &str, beginning: &str, output: &Output) {
         let describe = |text: &str| text.replace(|it: char| it.is_ascii_digit(), "");
@@ -107,7 +107,7 @@ impl Act {
         );
     }
 
-    /// The act must have tested everything that has its mark.
+    /// Checks that the act has tested every code block that is marked with its name.
     pub(crate) fn end(self) {
         let mut missed = String::new();
         for block in self.blocks.iter().filter(|block| block.act() == Some(self.name)) {

@@ -35,13 +35,14 @@ pub(crate) fn checkout(act: &Act) -> Shell {
     course
 }
 
-/// The guide's commands that make a secret and grade with it. The secret decides the seeds, so a random
-/// one would make a failure of this test impossible to repeat.
+/// The guide's commands that make a secret and grade with it, changed to use a fixed secret. The
+/// secret decides the seeds, so a random one would make a failure of this test impossible to
+/// repeat.
 pub(crate) fn grading_with_secret(act: &Act) -> Quote {
     act.script("docs/instructor-guide.md", "head -c 32").with("/dev/urandom", "grade.sh")
 }
 
-/// Saves the first build of the framework in the hand-out `lab`.
+/// Gives the hand-out `lab` a built framework, to save the time of its first build.
 pub(crate) fn share_build(lab: &Shell) {
     xtask::share_build_with_hand_out(&lab.folder).expect("a copy of the build");
 }
@@ -61,7 +62,7 @@ fn with_few_runs(mut file: Table) -> Table {
     file
 }
 
-/// The tests of `parts`, which are words with blanks between them.
+/// The tests of `parts`, which is a list separated by spaces.
 pub(crate) fn tests_of(parts: &str) -> Vec<&'static str> {
     let is_named = |part: &str| parts.split(' ').any(|it| it == part);
     TESTS.iter().filter(|test| is_named(test.part)).map(|test| test.name).collect()

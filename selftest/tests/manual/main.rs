@@ -23,11 +23,12 @@ mod acts {
     mod student;
     mod term;
 
-    /// The acts that a mark can name.
+    /// The acts that a page can name in its comment above a code block.
     pub(crate) const NAMES: [&str; 6] =
         [deadline::NAME, extensions::NAME, project::NAME, samples::NAME, student::NAME, term::NAME];
 
-    /// Tests start in the order of their names. This one is as long as all others, so it must be the first.
+    /// Tests start in the order of their names. This one takes as long as all others together, so
+    /// its name must sort first.
     #[test]
     fn a_term_from_the_first_hand_out_to_the_gradebook_and_a_real_cluster() {
         term::run();

@@ -17,7 +17,7 @@ pub(crate) struct Block {
     pub(crate) page: String,
     line: usize,
     pub(crate) language: String,
-    /// The comment in the line above it, without its brackets.
+    /// The HTML comment in the line above the block, without its delimiters.
     mark: String,
     pub(crate) text: String,
 }

@@ -11,9 +11,10 @@ use std::time::Instant;
 
 use rustix::process::{Pid, Signal, kill_process_group};
 
-/// Only a broken command takes this many seconds.
+/// The timeout for a command, in seconds. Only a broken command takes this long.
 const PATIENCE_S: &str = "1200";
-/// These say where crates come from. Cargo has set its other variables for this test.
+/// The prefixes of the variables that commands inherit, because they configure where crates come
+/// from. Cargo's other variables were set for this test, and are removed.
 const OF_THE_USER: [&str; 4] = ["CARGO_HOME", "CARGO_HTTP_", "CARGO_NET_", "CARGO_REGISTR"];
 
 pub(crate) struct Shell {
@@ -36,7 +37,7 @@ impl Shell {
                 command.env_remove(name);
             }
         }
-        // With a random seed, a failure of this test would not come again.
+        // Fix the seed, so that a failure of this test can be repeated.
         command.env("LAB_SEED", "1").env("NO_COLOR", "1");
         command.current_dir(&self.folder).stdin(Stdio::null());
         command
@@ -54,7 +55,8 @@ impl Shell {
         }
     }
 
-    /// Starts a command that does not end by itself, and waits for its line with `words`.
+    /// Starts a command that does not end by itself, and waits until it prints a line with
+    /// `message`.
     #[track_caller]
     pub(crate) fn start(&self, script: &str, message: &str) -> Running {
         let mut command = self.command(script);
@@ -100,7 +102,7 @@ pub(crate) struct Running(Child);
 
 impl Drop for Running {
     fn drop(&mut self) {
-        // It may have ended already.
+        // The command may have exited already.
         let _ = kill_process_group(Pid::from_child(&self.0), Signal::INT);
         let _ = self.0.wait();
     }
@@ -131,7 +133,7 @@ impl Output {
         self.exits_with(0)
     }
 
-    /// It succeeds, and neither the lab nor the compiler has a warning or a note.
+    /// Checks that the command succeeded, without a warning or a note from the lab or the compiler.
     #[track_caller]
     pub(crate) fn succeeds_cleanly(self) -> Self {
         let is_remark =
@@ -152,7 +154,7 @@ impl Output {
         self
     }
 
-    /// The rest of the line after the first `words`.
+    /// The rest of the line after the first occurrence of `text`.
     #[track_caller]
     pub(crate) fn after(&self, text: &str) -> &str {
         let rest = self.text.split_once(text).and_then(|(_, rest)| rest.lines().next());
@@ -176,7 +178,7 @@ impl Output {
         self
     }
 
-    /// It ends with all of these points.
+    /// Checks that the output reports a full score of `points`.
     #[track_caller]
     pub(crate) fn gives(self, points: i64) -> Self {
         self.says(&format!("total {points} of {points} points"))

@@ -28,7 +28,8 @@ struct Outgoing {
     whim: Whim,
 }
 
-/// Passes requests to the reference, and changes its replies. It accepts the implausible ones itself.
+/// Passes requests to the reference, and changes its replies. A request with implausibly high
+/// numbers is accepted without being passed on.
 struct Incoming {
     raft: RaftClient,
     whim: Whim,

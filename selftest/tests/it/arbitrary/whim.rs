@@ -3,16 +3,17 @@
 use labrt::rand::random;
 use labrt::time::{Duration, Instant};
 
-/// Higher numbers would only make the reference panic, and so end the run early.
+/// The highest term or index to pass to the reference. A higher one would only make it panic, and
+/// so end the run early.
 pub(super) const PLAUSIBLE_MAX: u64 = 100_000;
 
-/// The behaviour of one server or clerk.
+/// Decides how one server or clerk misbehaves.
 #[derive(Clone, Copy)]
 pub(super) struct Whim {
-    /// It behaves until then, so that the test gets far.
+    /// No value is replaced before this time, so that the test can make progress first.
     begin: Instant,
     one_in: u64,
-    /// A bit for each kind of value that it replaces.
+    /// A bit mask of the kinds of values to replace.
     kinds: u64,
 }
 

@@ -12,8 +12,8 @@ use raft::{
 
 use super::{Behaviour, end_of};
 
-/// From the term `SINCE` on, it ignores the commit index of a heartbeat. If it `IS_STUCK`, it ignores that
-/// of any request.
+/// A Raft that ignores the commit index of heartbeats from term `SINCE` on. With `IS_STUCK`, it
+/// ignores the commit index of every request.
 pub(crate) struct Lags<const SINCE: u64, const IS_STUCK: bool>(Raft);
 
 struct Follower<const SINCE: u64, const IS_STUCK: bool>(RaftClient);

@@ -75,7 +75,7 @@ impl Behaviour for SleepsUnderTheLock {
     }
 }
 
-/// No server starts an election (E2). A thread sleeps while it holds a lock that no other needs.
+/// No server starts an election (E2). A thread sleeps while it holds a lock that only it needs.
 pub(crate) struct SleepsUnderALockOfItsOwn;
 
 impl Behaviour for SleepsUnderALockOfItsOwn {

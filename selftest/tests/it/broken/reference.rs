@@ -65,7 +65,7 @@ struct LogEnd {
     is_snapshot: bool,
 }
 
-/// An end whose requests go straight to `service`, past the network.
+/// A `ClientEnd` whose requests bypass the network, and go straight to `service`.
 pub(crate) fn end_of(service: Service) -> ClientEnd {
     ClientEnd::new(Arc::new(Direct(service)))
 }

@@ -50,7 +50,7 @@ impl Bug for SeparateMaps {
     const ALONE: bool = true;
 }
 
-/// Is slow (K10).
+/// Takes too long for each operation (K10).
 pub(crate) struct Slow;
 impl Bug for Slow {
     const TAKES: Duration = Duration::from_millis(50);
@@ -184,7 +184,7 @@ impl KvClerk for Clerk {
     }
 }
 
-/// There is no Raft, but a submission for the tests of part 3 must name one.
+/// A placeholder. The service uses no Raft, but a submission for lab 3 must name one.
 pub(crate) struct NoRaft;
 
 impl Behaviour for NoRaft {

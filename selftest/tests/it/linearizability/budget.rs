@@ -5,7 +5,7 @@ use std::time::Duration;
 use lab_tests::linearizability::{Action, Budget, Conclusion, KvInput, Operation, check};
 use labrt_host::{Limits, RunConfig};
 
-/// Concurrent puts, then a get of a value that no client wrote. Each put writes the beginning of that
+/// Concurrent puts, then a get of a value that no client wrote. Each put writes a prefix of that
 /// value, so the search must try every order.
 fn hard(puts: usize) -> Vec<Operation> {
     let mut history = Vec::new();
@@ -75,8 +75,8 @@ fn a_violation_on_an_easy_key_is_found_while_a_hard_one_waits() {
             output,
         });
     };
-    // Twenty concurrent puts. Each writes the beginning of a value that nobody wrote. There are
-    // more orders than the budget has steps.
+    // Twenty concurrent puts, each of a prefix of a value that nobody wrote. There are more orders
+    // than the budget has steps.
     for client in 0..20 {
         push(client, 0, 100, KvInput::put("hard", "a".repeat(client + 1)), None);
     }
@@ -112,8 +112,8 @@ fn the_same_history_costs_the_same_steps() {
     assert_eq!(first, second, "steps, rounds, memory and evidence are the same");
 }
 
-/// A partition lets many appends wait. They take effect, a put replaces them, and no client sees
-/// which of their half a billion orders it was.
+/// Many appends wait during a partition. They take effect and a put overwrites them, so no client
+/// sees in which of half a billion orders they ran.
 #[test]
 fn the_order_of_overwritten_appends_costs_few_steps() {
     let operation = |call, returned, input, output: Option<&str>| Operation {

@@ -5,7 +5,8 @@ use std::time::Duration;
 
 use lab_tests::linearizability::{Budget, Conclusion, KvInput, Operation, check};
 
-/// Puts, appends, and gets with their results. The times of call and return are in milliseconds.
+/// Builds a history. Each tuple has the client, the times of call and return in milliseconds, the
+/// input, and the result of a get.
 fn of(operations: &[(usize, u64, Option<u64>, KvInput, &str)]) -> Vec<Operation> {
     let operations = operations.iter().map(|(client, call, returned, input, output)| Operation {
         client: *client,

@@ -40,8 +40,8 @@ fn history(
     operations
 }
 
-/// The history of a register. A successful compare-and-set counts as a put of its new value: if no
-/// order explains the history then, none does with the comparison.
+/// Checks a Jepsen log of a register. A successful compare-and-set counts as a put of its new
+/// value. If even that history is not linearizable, neither is the real one.
 fn jepsen(log: &'static str) -> Conclusion {
     let lines = log.lines().map(|line| {
         let line = line.strip_prefix("INFO  jepsen.util - ").expect("a line of this log");

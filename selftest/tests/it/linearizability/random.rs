@@ -45,7 +45,8 @@ fn operations() -> impl Strategy<Value = Vec<Operation>> {
     vec(one, 0..8)
 }
 
-/// Both answers must be frequent, or the test compares too little.
+/// Checks that linearizable and other histories were both frequent. Otherwise the test would
+/// compare too little.
 fn assert_both(yes: u32, no: u32) {
     let few = HISTORIES / 10;
     assert!(few < yes && few < no, "{yes} linearizable and {no} other histories were drawn");

@@ -16,7 +16,7 @@ struct Alone {
     machine: Machine,
     network: Network,
     persister: Arc<Persister>,
-    /// No service takes them.
+    /// The server's apply channel, which no service reads.
     deliveries: Receiver<ApplyMsg>,
 }
 

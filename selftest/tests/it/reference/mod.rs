@@ -15,7 +15,7 @@ const fn ms(millis: u64) -> Duration {
     Duration::from_millis(millis)
 }
 
-/// A wait under a lock fails such a run (L4).
+/// The settings for a run that fails if a thread waits under a lock (L4).
 fn strict(seed: u64) -> RunConfig {
     RunConfig { lock_watch: LockWatch::Strict, ..RunConfig::virtual_time(seed) }
 }
@@ -30,7 +30,8 @@ fn passes(scenario: fn(&Lab)) {
     }
 }
 
-/// The same for a `body` that makes its one server itself, because it needs the server's own type.
+/// Like `passes`, for a `body` that creates its one server itself, because it needs the server's
+/// concrete type.
 fn passes_without_cluster(body: fn()) {
     for seed in 0..SEEDS {
         let outcome = labrt_host::run(&strict(seed), body);

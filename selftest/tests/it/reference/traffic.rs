@@ -14,7 +14,7 @@ fn instant_cluster(lab: &Lab) -> (Cluster, usize) {
     (cluster, leader)
 }
 
-/// Checks the calls and the bytes of `work`.
+/// Checks that `work` causes at most this many RPCs and bytes.
 fn assert_costs_at_most(cluster: &Cluster, calls_max: u64, bytes_max: u64, work: impl FnOnce()) {
     let network = cluster.network();
     let before = (network.total_count(), network.total_bytes());

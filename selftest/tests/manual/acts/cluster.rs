@@ -15,13 +15,13 @@ pub(super) fn run(act: &Act, lab: &Shell) {
         lab.run(&*requests).succeeds().says("hello, world{").says("\"role\":");
     };
 
-    // Each `start` returns only when its own program has the port.
+    // Each `start` returns only when the program that it started is listening on the port.
     let cluster = lab.start(&act.quote(PAGE, "./grade.sh cluster 3"), "http://127.0.0.1:8000/");
     lab.run("curl --fail --silent --noproxy '*' 127.0.0.1:8000/").succeeds().says("</html>");
     use_curl();
     drop(cluster);
 
-    // The page says how its command changes for one machine.
+    // The page explains how to change this command for a single machine.
     let serve = act.quote(PAGE, "./grade.sh serve").with("A:7100,B:7100,C:7100", "7100,7101,7102");
     let _servers = [0, 1, 2].map(|me| {
         let own = serve.with("--me 0", &format!("--me {me}")).with("DIR", &format!("data-{me}"));

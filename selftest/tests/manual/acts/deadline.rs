@@ -80,7 +80,7 @@ fn correct(act: &Act, course: &Shell) {
     course.run(&*act.quote(GUIDE, "./grade.sh undo")).succeeds();
     assert_eq!(finals(course), ["15", "12"]);
 
-    // Any change of the framework is an update of the lab.
+    // Simulate an update of the lab. Any change of the framework counts as one.
     course.edit("labapi/Cargo.toml", "[package]", "# A later release.\n[package]");
     let again = act.quote(GUIDE, "./grade.sh download.zip --out results-2A");
     course.run(&*again).succeeds().says("built in");
@@ -97,7 +97,7 @@ fn decide(act: &Act, course: &Shell) {
     assert_eq!(finals(course), ["9", "15"]);
 }
 
-/// A course without a learning platform, on one machine and in shares.
+/// A course without a learning platform, on one machine and in shards.
 fn grade_a_folder(act: &Act, course: &Shell) {
     let prepare = "mkdir submissions && cp ann-fixed.zip submissions/ann.zip
                    tar cJf submissions/team-3.tar.xz raft/src

@@ -20,7 +20,7 @@ fn a_course_gives_out_lab_5_and_grades_it() {
     let reference = course.run(&*act.quote(PAGE, "./grade.sh 5A").and(VIRTUAL));
     reference.succeeds().says("this tests the extended reference").gives(15);
 
-    // Before the course gives it out, only a command that names the lab builds it.
+    // Until the course hands out lab 5, only a command that names it builds it.
     let lab = Shell::at(act.folder.join("lab-2026"));
     course.run("./grade.sh handout ../lab-2026").succeeds_cleanly();
     course::share_build(&lab);

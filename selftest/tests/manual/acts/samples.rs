@@ -15,7 +15,7 @@ pub(super) const NAME: &str = "samples";
 fn each_sample_is_real_output() {
     let act = Act::begin(NAME);
     let course = course::checkout(&act);
-    // In this stage, a change of Raft compiles no service.
+    // This hand-out has no Raft-based service, so a change of Raft recompiles less.
     course.run("./grade.sh handout ../lab 1A 2A 2B 2X").succeeds();
     course
         .run("for it in kvsrv raft; do rm -r ../lab/$it/src; cp -r $it/src ../lab/$it; done")
@@ -24,7 +24,8 @@ fn each_sample_is_real_output() {
     course::share_build(&lab);
 
     let figure8 = "2X::figure8_steps FAIL";
-    // As in the README's picture, no assertion of the reference comes before the battery's check.
+    // Disable an assertion of the reference, so that the battery's check fails first, as in the
+    // README's picture.
     let assertion = ("assert!(self.commit_index < index,", "assert!(0 < index,");
     with_change(&lab, "raft/src/append_entries.rs", assertion, || {
         with_mutant(&lab, "C1a", || {

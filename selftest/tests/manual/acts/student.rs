@@ -11,7 +11,7 @@ const FAILURES: &str = "docs/failures.md";
 const PICTURE: &str = "docs/picture.md";
 const STRESS: &str = "docs/stress.md";
 
-/// The student's code in `Raft::make`, which every test calls. With the variable it has a bug.
+/// The student's code in `Raft::make`, which every test calls. It panics if `MY_BUG` is set.
 const ADDED: &str = r#"
         ::log::info!("has read its state");
         assert!(std::env::var_os("MY_BUG").is_none(), "my bug");"#;
@@ -87,7 +87,8 @@ fn replay(act: &Act, lab: &Shell) {
     act.compare(STRESS, "2B::rejoin did not reproduce", &lab.run(&*expecting).exits_with(6));
 }
 
-/// The failure needs a variable of the student, and every tool must find it again.
+/// The failure occurs only with the student's environment variable, and every tool must reproduce
+/// it.
 fn follow_a_failure(act: &Act, lab: &Shell) {
     let with_bug = |command: &str| lab.run(format!("export MY_BUG=1\n{command}"));
     let failed = with_bug(&act.quote(PICTURE, "cargo test")).exits_with(101).says("my bug");
@@ -135,7 +136,7 @@ fn run_own_scenarios(act: &Act, lab: &Shell) {
     lab.run(&*replay).succeeds_cleanly().says("my::leader_comes_back passed");
 }
 
-/// Cargo keeps the build of a folder that has moved, so no library may remember its place.
+/// Cargo reuses the build of a folder that has moved, so no library may have its path compiled in.
 fn move_the_folder(act: &Act, lab: &Shell) {
     lab.run("mv ../lab ../moved").succeeds_cleanly();
     let moved = Shell::at(act.folder.join("moved"));

@@ -28,8 +28,9 @@ const DEADLINES: [(&str, &str); 10] = [
     ("4B 4X 4R", "raft/src shardctrler/src shardkv/src"),
 ];
 
-/// Ann uses every command at these deadlines, and at all with `LAB_FULL_TERM`, which a release sets. At the
-/// others she only hands in; `handout --check` tests those solutions in a hand-out.
+/// The deadlines at which Ann uses every command. With `LAB_FULL_TERM`, which a release sets, she
+/// does so at every deadline. At the others she only hands in; `handout --check` tests those
+/// solutions in a hand-out.
 const FULL_DEADLINES: [&str; 3] = ["1A", "2A", "4B"];
 
 struct Term {
@@ -88,7 +89,8 @@ impl Term {
         assert_eq!(self.course.read("../lab-raft/.stage"), "2A\n");
     }
 
-    /// Both updates name the new parts, and leave Ann's work as it is.
+    /// Hands out further parts. The instructor's update and Ann's must both name the new parts, and
+    /// leave Ann's work as it is.
     fn give_out(&self, parts: &str) {
         let work = || self.ann.run("cat kv*/src/* raft/src/* shard*/src/*").succeeds().text;
         let before = work();
@@ -107,7 +109,7 @@ impl Term {
         assert!(work() == before, "the update has changed Ann's sources");
     }
 
-    /// The steps of the pages that come before the solution of this deadline.
+    /// Runs the documented steps that a student takes before solving this deadline.
     fn before_the_work(&self, deadline: &str) {
         match deadline {
             "1A" => self.fail_as_unwritten("docs/lab1.md", deadline),
@@ -127,7 +129,8 @@ impl Term {
         output.says("\nnext    write `").says(" 0 passed;").does_not_say("\nwarning");
     }
 
-    /// `due` are the parts of this deadline, and `out` all parts so far.
+    /// Runs Ann's own checks. `due` are the parts of this deadline, and `out` all parts handed out
+    /// so far.
     fn test_at_home(&self, due: &str, out: &str) {
         let Term { act, ann, .. } = self;
         let of_part = act.quote("handout/README.md", "cargo test").with("{part}", name(due));
@@ -145,7 +148,8 @@ impl Term {
             let stress = act.quote("docs/lab1.md", "./grade.sh stress").with("100", "2");
             ann.run(&*stress).succeeds_cleanly().says("total 8 runs: 8 passed");
         }
-        // Later, all her points would take as long as the plain `cargo test` again.
+        // Grade all parts only at early deadlines. Later, that takes as long as another plain
+        // `cargo test`.
         if ["1B", "2A", "2C"].contains(&name(due)) {
             ann.run(&*act.quote("README.md", "./grade.sh"))
                 .succeeds_cleanly()
