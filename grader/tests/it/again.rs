@@ -57,7 +57,7 @@ fn the_time_of_a_submission_is_that_of_its_own_runs() {
 fn a_test_that_got_no_more_runs_is_complete_when_its_log_is_read_again() {
     let lab = Lab::new();
     ["ann", "bob"].iter().for_each(|name| lab.submit(name, GOOD));
-    lab.grade(&["--runs", "8", "--clock", "both"]); // no run of them leaves a record
+    lab.grade(&["--runs", "8", "--clock", "both"]); // none of these runs sends a record
     assert!(lab.read("scores.csv").contains("ann,graded,0,"), "{}", lab.read("scores.csv"));
     let mut merge = grader();
     merge.current_dir(&lab.folder).args(["merge", "results", "--out", "merged"]);
@@ -120,7 +120,7 @@ fn a_second_merge_keeps_what_was_graded_in_its_folder() {
     };
     assert_eq!(merge(), "");
 
-    // Ann is graded again in the merged folder, and Bob in his share. Cleo is in no share.
+    // Ann is graded again in the merged folder, and Bob in his shard. Cleo is in no shard.
     ["ann", "bob", "cleo"].iter().for_each(|name| lab.submit(name, GOOD));
     run(lab.command("submissions/ann", "results", &[]));
     run(lab.command("submissions/bob", "second", &["--shard", "2/2"]));

@@ -49,7 +49,8 @@ fn a_self_check_uses_the_framework_of_cargo_test_without_its_assertions() {
     let mut cargo = Command::new(env!("CARGO"));
     cargo.args(["test", "--no-run"]).current_dir(&root).env_remove("CARGO_TARGET_DIR");
     assert!(cargo.output().expect("cargo runs").status.success());
-    // Cargo does not notice this change, and could not compile the framework again.
+    // Break a source but keep its modification time. Cargo does not notice, and any new build of
+    // the framework would fail.
     let source = root.join("tests/src/lib.rs");
     let time = fs::metadata(&source).and_then(|about| about.modified()).expect("its time");
     fs::write(&source, "no Rust").expect("a file");
@@ -62,7 +63,7 @@ fn a_self_check_uses_the_framework_of_cargo_test_without_its_assertions() {
     assert!(output.err.contains("the framework, once"), "{}", output.err);
 }
 
-/// A source for which the compiler counts to `end`.
+/// A source that makes the compiler count to `end` in a constant, which slows the build.
 fn counting_to(end: u64) -> String {
     format!(
         "{HONEST}#[allow(long_running_const_eval)]\n\

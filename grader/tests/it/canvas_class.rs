@@ -38,7 +38,7 @@ pub(crate) fn points(each: u32) -> String {
     format!("{POINTS}{}", part_2a.replace("2A", "2B")).replace("= 10\n", &format!("= {each}\n"))
 }
 
-/// An export with these further columns, and a cell or several for each student.
+/// A Canvas export with these extra columns. Each item of `cells` has one student's cells for them.
 pub(crate) fn export(headings: &str, cells: [&str; 4]) -> String {
     let mut text =
         format!("Student,ID,SIS Login ID,Section,{headings}\n    Points Possible,,,,10\n");
@@ -126,7 +126,7 @@ impl Class {
         assert!(output.code == 3 && self.files(folder) == files, "{}", output.err);
     }
 
-    /// The points of each line, after a late penalty.
+    /// The points in each row of `scores.csv`, after any late penalty.
     pub(crate) fn finals(&self, folder: &str) -> Vec<String> {
         let file = format!("{folder}/scores.csv");
         let text = fs::read_to_string(self.path(&file)).expect("scores");

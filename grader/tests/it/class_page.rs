@@ -52,7 +52,7 @@ fn a_name_that_is_a_tag_stays_text() {
     let lab = Lab::new();
     lab.submit("ann", "pub fn make() {");
     lab.grade(&[]);
-    // The grader itself gives no such name, but results can come from elsewhere.
+    // The grader itself never produces such a name, but results can come from elsewhere.
     let results = lab.folder.path().join("results");
     let name = "<script>{{data}}";
     fs::rename(results.join("ann"), results.join(name)).expect("another name");

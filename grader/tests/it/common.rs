@@ -55,7 +55,7 @@ impl Fixture {
         Fixture::with_points(tests, &format!("{HEAD}{part}"))
     }
 
-    /// The tests of part 2A, and a whole points file.
+    /// A fixture with these tests in part 2A, and with `points` as its whole points file.
     pub(crate) fn with_points(tests: &[&str], points: &str) -> Self {
         // In the sandbox, a run has a user of its own, who may not enter a private project.
         let public = std::fs::Permissions::from_mode(0o755);
@@ -92,7 +92,7 @@ impl Fixture {
         command
     }
 
-    /// Runs a subcommand. Its own flags come after those that every command has.
+    /// Builds the command for a subcommand. `args` come after the flags that every command has.
     pub(crate) fn subcommand(&self, name: &str, args: &[&str]) -> Command {
         let mut command = grader();
         command
@@ -109,7 +109,7 @@ impl Fixture {
 
 pub(crate) fn grader() -> Command {
     let mut command = Command::new(GRADER);
-    // Without a workspace, a release build would use the lab that it carries.
+    // Without a workspace, a release build would use its embedded copy of the lab.
     command.env("NO_COLOR", "1").env("LAB_WORKSPACE", ".");
     command
 }
@@ -192,7 +192,7 @@ pub(crate) fn example(name: &str) -> PathBuf {
     folder.join("examples").join(name)
 }
 
-/// The paths of all values: `parts[].tests[].test`.
+/// The paths of all values in a JSON document, such as `parts[].tests[].test`.
 pub(crate) fn json_paths(value: &Value) -> BTreeSet<String> {
     fn add(value: &Value, at: &str, found: &mut BTreeSet<String>) {
         match value {

@@ -192,8 +192,8 @@ means   nothing was graded and no result was changed; exit code 3",
     );
 }
 
-/// The project's own file. The grader notices an unknown part only after it has accepted the
-/// points.
+/// Checks the project's own points file. The grader reports the unknown part `9Z` only after it has
+/// accepted that file.
 #[test]
 fn the_points_of_the_battery_add_up() {
     let workspace = Path::new(env!("CARGO_MANIFEST_DIR")).parent().expect("the workspace");

@@ -6,7 +6,7 @@ const COLUMNS: &str = "Lab 2A (1),Lab 2B (2),Labs (3)";
 const GRADEBOOK: &str = "term/gradebook.csv";
 const MERGE: &str = "merge results second --out term";
 
-/// At the second deadline, Ada has no points, and the others have all.
+/// A class with a second deadline. There, Ada has no points, and the others have all.
 fn with_second(text: &str) -> Class {
     let class = Class::graded();
     for name in NAMES {

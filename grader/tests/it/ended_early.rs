@@ -12,7 +12,8 @@ use crate::small_lab::{GOOD, Lab};
 const ENDLESS: &str =
     "#![allow(long_running_const_eval)]\nconst _: () = loop {};\npub fn make() {}\n";
 
-/// Waits until `is_so` returns true. Otherwise it ends the grader, whose compiler would run forever.
+/// Waits until `is_so` returns true. On a timeout it stops the grader, whose compiler would run
+/// forever.
 fn wait_until(what: &str, grader: &Child, is_so: impl Fn() -> bool) {
     let began = Instant::now();
     while !is_so() {

@@ -23,7 +23,8 @@ fn unzip(bytes: &[u8]) -> Files {
     places.map(file).collect()
 }
 
-/// The files by the address that the learning platform reads from each name.
+/// The files in `feedback.zip`, keyed by the recipient that the learning platform reads from each
+/// file name.
 fn delivered(class: &Class, address: fn(&str) -> String) -> Files {
     let files = unzip(&fs::read(class.path("results/feedback.zip")).expect("the archive"));
     files.into_iter().map(|(name, content)| (address(&name), content)).collect()

@@ -22,7 +22,7 @@ pub(crate) fn handout(workspace: &Path, folder: &Path) -> GraderOutput {
     run(command)
 }
 
-/// All files below a folder; their paths begin there.
+/// The paths of all files below a folder, relative to it.
 pub(crate) fn files(folder: &Path) -> BTreeSet<String> {
     let mut folders: Vec<PathBuf> = vec![folder.to_owned()];
     let mut found = BTreeSet::new();
@@ -108,8 +108,8 @@ fn no_function_of_the_reference_is_in_the_skeleton_with_its_body() {
         for file in files(&project().join("handout").join(name).join("src")) {
             let path = project().join("handout").join(name).join("src").join(&file);
             let text = fs::read_to_string(path).expect("a source");
-            // The smallest function that would be a part of a solution is a state change of Figure
-            // 2.
+            // Even the smallest part of a solution, a state change of Figure 2, would contain one
+            // of these.
             for give_away in
                 ["current_term =", "voted_for =", "commit_index =", "notify", ".lock();"]
             {

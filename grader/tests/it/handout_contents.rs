@@ -33,8 +33,8 @@ fn it_has_no_test_or_benchmark_of_the_framework() {
     assert_eq!(matching(hand_out(&[]).path(), tests), [""; 0]);
 }
 
-/// `VersionedServer` and `VersionedStore` are missing here: the first has no operation, and the harness
-/// records and fakes the second.
+/// The pattern leaves out `VersionedServer`, which has no operation, and `VersionedStore`, which
+/// the harness implements in order to record and fake it.
 #[test]
 fn the_framework_implements_no_trait_that_is_the_task() {
     let task = r"impl(<.*>)? (labapi::)?(Raft|NamedLock|\w+Clerk|(Kv|Ctrler|ShardKv)Server) for \w";

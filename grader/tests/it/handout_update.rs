@@ -179,7 +179,8 @@ fn an_update_names_new_parts_other_points_and_names_that_become_ambiguous() {
     let output = handout_with(project(), old, &["--update"]);
     assert_eq!(output.err.lines().count(), 1, "nothing has changed\n{}", output.err);
 
-    // It now looks like an edited hand-out of a release without lab 1, `watch!` and `confirm_read`.
+    // Make this look like an edited hand-out of a release without lab 1, `watch!` and
+    // `confirm_read`.
     let path = old.join("tests/grading.toml");
     let mut points: toml::Table = fs::read_to_string(&path).expect("points").parse().expect("TOML");
     points["part"].as_table_mut().expect("parts").retain(|name, _| !name.starts_with('1'));

@@ -7,7 +7,8 @@ use crate::small_lab::{CLAIMING, HONEST, Lab, POINTS};
 const PART: &str =
     "[part.2H]\ntitle = \"own\"\npoints = 5\ncurve = \"quadratic\"\ntests = { own = 5 }\n";
 
-/// It has the place for hidden tests, and gives them to a function `main_with`.
+/// The small lab's `battery.rs`. It has the placeholder for hidden tests, and passes them to
+/// `main_with`.
 pub(crate) const BINDING: &str =
     "const OWN_TESTS: &[&str] = &[];\nfn main() { lab_tests::main_with(raft::make, OWN_TESTS) }\n";
 

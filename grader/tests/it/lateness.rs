@@ -14,7 +14,7 @@ fn lateness(class: &Class) -> Vec<String> {
     class.lab.columns("results/scores.csv", &["final", "grader_lateness"])
 }
 
-/// Each student has a status and the time of an upload.
+/// Writes a Moodle export, with a status and the time of an upload for each student.
 fn moodle(class: &Class, students: &[(&str, &str)]) {
     let mut text =
         "Identifier,Full name,Status,Grade,Maximum grade,Last modified (submission)\n".to_owned();

@@ -45,6 +45,6 @@ fn the_report_of_the_working_tree_is_written_after_its_pictures() {
     assert_eq!(fixture.run(&["--clock", "real"]).code, 1);
     let report = fixture.path("target/results/grade/working tree/report.md");
     let report = fs::read_to_string(report).expect("a report");
-    // Such a run has no picture. The grader notes that when it draws the pictures.
+    // A run under the real clock has no picture. The grader notes that when it draws the pictures.
     assert!(report.contains("\nThere is no picture: "), "{report}");
 }

@@ -62,7 +62,7 @@ fn uses(modules: &BTreeMap<String, String>) -> Uses {
     uses
 }
 
-/// The same for the topmost modules; each stands for all modules below it.
+/// The dependencies between top-level modules, each of which stands for all modules below it.
 fn topmost(uses: &Uses) -> Uses {
     let top = |module: &String| module.split("::").next().unwrap_or_default().to_owned();
     let mut all = Uses::new();
@@ -75,7 +75,7 @@ fn topmost(uses: &Uses) -> Uses {
     all
 }
 
-/// The modules that use themselves through others.
+/// The modules that are part of a dependency cycle.
 fn circles(uses: &Uses) -> Vec<&str> {
     let leads_back = |start: &&String| {
         let mut open = vec![*start];
@@ -102,7 +102,7 @@ fn no_module_of_the_grader_uses_itself_through_others() {
 
 #[test]
 fn no_module_of_the_battery_uses_itself_through_others() {
-    // The compiler keeps the crates of the harness apart.
+    // Check each crate alone, because cargo already forbids cycles between crates.
     assert_no_circle("../harness/src", ["penalty", "test"]);
     assert_no_circle("../harness/trace/src", ["drawing::calls", "recording"]);
     assert_no_circle("../harness/diagnosis/src", ["guesses", "evidence"]);
@@ -113,7 +113,8 @@ fn no_module_of_the_battery_uses_itself_through_others() {
     assert_no_circle("../harness/history/src", ["rounds", "search"]);
 }
 
-/// The search sees neither a path outside `use`, nor the module behind a re-export of `lib.rs`.
+/// The search for cycles sees neither a path outside `use`, nor the module behind a re-export in
+/// `lib.rs`, so the cluster crate must avoid both.
 #[test]
 fn the_cluster_hides_no_import_from_the_search() {
     let mut found = BTreeMap::new();
@@ -127,7 +128,8 @@ fn the_cluster_hides_no_import_from_the_search() {
     }
 }
 
-/// The search must find that `one` uses `other`. Otherwise it would pass without having read anything.
+/// Checks that the files in `folder` form no cycle. The search must also find that `one` uses
+/// `other`, or it could pass without having read anything.
 fn assert_no_circle_of_files(folder: &str, [one, other]: [&str; 2]) -> Uses {
     let mut found = BTreeMap::new();
     modules(&Path::new(env!("CARGO_MANIFEST_DIR")).join(folder), "", &mut found);

@@ -17,7 +17,7 @@ fn lab() -> Fixture {
     fixture
 }
 
-/// The highest possible total of a grading with these words.
+/// The highest possible total of a grading with these arguments.
 fn maximum(lab: &Fixture, text: &[&str]) -> u64 {
     let output = lab.run(&[text, &["--clock", "virtual", "--json", "report.json"]].concat());
     assert!(output.code != 3 && !output.err.contains("does not name"), "{}", output.err);

@@ -9,7 +9,7 @@ use crate::release_files::Release;
 use crate::small_lab::{HONEST, Lab, POINTS};
 
 const RELEASES: [&str; 7] = ["0.1.0", "0.2.0", "0.3.0", "0.3.1", "0.6.0", "0.7.0", "0.8.0"];
-/// Their gradings have `ann` and `bob`. Later ones have a class on Canvas.
+/// The releases whose stored gradings have only `ann` and `bob`. Later ones have a class on Canvas.
 const WITHOUT_ROSTER: [&str; 3] = ["0.1.0", "0.2.0", "0.3.0"];
 
 fn merge(results: &Path, out: &Path) -> GraderOutput {
@@ -51,14 +51,15 @@ fn a_student_who_is_added_to_an_old_grading_removes_nobody() {
     }
 }
 
-/// The folder of a release in the place of the results.
+/// A lab whose folder of results is the stored grading of `release`.
 fn lab_with(release: &str) -> Lab {
     let lab = Lab::claiming();
     Release::unpack(release).copy("grading", &lab.folder.path().join("results"));
     lab
 }
 
-/// A later release may add columns at the end.
+/// Checks that each line of `new` begins with that of `old`. A later release may add columns at the
+/// end.
 #[track_caller]
 fn assert_extends(new: &str, old: &str) {
     assert_eq!(new.lines().count(), old.lines().count(), "{new}");
@@ -115,7 +116,8 @@ fn a_term_of_0_6_0_keeps_its_deadlines_when_one_is_corrected() {
     Release::unpack("0.6.0").copy("grading", &lab.folder.path().join("2A"));
     let totals = || lab.columns("term/gradebook.csv", &["ID", "Raft total (3303)"]).split_off(1);
     let output = lab.run(&["merge", "2A", "--out", "term"]);
-    // Its export has a grade by hand and an excuse, which that release left out of the total.
+    // The export has a manually entered grade and an excused student. Release 0.6.0 ignored both in
+    // the total.
     for change in ["ostrombo_4102 from 30 to 39", "perrindov_4105 from 45 to 30"] {
         assert!(output.err.contains(change), "{}", output.err);
     }

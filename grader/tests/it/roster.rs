@@ -55,7 +55,7 @@ fn every_file_shows_the_points_that_a_late_submission_loses() {
         output.err
     );
 
-    // The roster among the submissions does not come back with a forgotten flag.
+    // Without `--roster`, the grader must not go back to the roster among the submissions.
     lab.grade(&[]);
     assert_eq!(lab.columns("results/scores.csv", &["final"]), ["10", "9", "10"]);
 }

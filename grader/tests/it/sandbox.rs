@@ -7,7 +7,8 @@ fn run(test: &str, level: &str) -> GraderOutput {
     let fixture = Fixture::new(&[test])
         .changed("virtual_wall_s = 1", "virtual_wall_s = 60")
         .changed("virtual_cpu_s = 1", "virtual_cpu_s = 20");
-    // A shell can hold a lock on a file; then the file's descriptor is also open in the grader.
+    // Start the grader with an inherited file descriptor, as a shell that holds a lock on a file
+    // would.
     let grader = fixture.command(&exactly(level));
     let mut shell = std::process::Command::new("sh");
     shell.args(["-c", r#"exec 9>lock && exec "$0" "$@""#]).arg(grader.get_program());
@@ -66,7 +67,8 @@ fn the_levels_of_the_first_release_keep_their_meaning() {
     assert_eq!(code("fortress", ""), 3);
 }
 
-/// The headline of one run of `test` in the sandbox, and the mode of a file of the test's own.
+/// Runs `test` once in a sandbox that lacks the feature `without`. Returns the headline, and the
+/// mode that a private file of this test has afterwards.
 fn contained_without(test: &str, without: &str) -> (String, u32) {
     use std::os::unix::fs::PermissionsExt;
 
@@ -265,7 +267,7 @@ fn limits_hold_in_the_sandbox() {
         ("eats_memory", "memory_mib = 200", "memory_mib = 100", "its limit of 100 MiB of memory"),
         ("floods", "output_mib = 8", "output_mib = 4", "its limit of 4 MiB of output"),
     ];
-    // Some of the runs only wait.
+    // Run the cases in parallel, because some of them only wait.
     let outputs = std::thread::scope(|scope| {
         let runs = cases.map(|(test, from, to, _)| scope.spawn(move || limited(test, from, to)));
         runs.map(|run| run.join().expect("the grader runs"))

@@ -2,7 +2,7 @@
 
 use crate::canvas_class::{ALL, CHANGES, Class, DOV, LAB, assert_says, export};
 
-/// The columns are out of 300, 10 and 50.
+/// Writes an export whose three columns have maximums of 300, 10 and 50 points.
 fn write_export(class: &Class, cells: [&str; 4]) {
     let text = export("Lab 2A (1),Lab 2B (2),Labs (3)", cells);
     class.lab.write("new.csv", text.replace(",,,,10\n", ",,,,300,10,50\n"));

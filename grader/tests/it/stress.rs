@@ -232,7 +232,7 @@ fn shares_can_be_merged_again_and_again() {
     assert_eq!(merged.row("any of 2A"), whole.row("any of 2A"));
     let again = merge(&fixture, &["share-2", "merged", "share-1", "share-1", "whole"]);
     assert_eq!(again.total(), merged.total(), "each run counts once");
-    // Each share keeps its first few failures; the speed of its workers decides which ones.
+    // Each shard keeps its first few failures; the speed of its workers decides which ones.
     let kept = |folder: &str| {
         let folders = std::fs::read_dir(fixture.path(folder).join("failures")).expect("failures");
         folders.map(|run| run.expect("a folder").file_name()).collect::<BTreeSet<_>>()

@@ -146,7 +146,7 @@ fn a_late_batch_with_a_roster_of_its_own_changes_only_its_lines() {
     lab.submit("ann", HONEST);
     lab.write("submissions/roster.csv", "file,id\nann,1\nBob.zip,2\ncleo.zip,3\n");
     lab.grade(&[]);
-    // His notes look like a file from Canvas.
+    // Bob's archive has notes whose name looks like that of a file from Canvas.
     lab.write("late/bob.zip", zip(&[("raft/src/lib.rs", HONEST), ("notes_2026_1102_a.txt", "")]));
     lab.write("late/roster.csv", "file,id\nbob.zip,2\n");
     for path in ["late", "late/bob.zip"] {

@@ -329,7 +329,7 @@ fn every_format_has_the_same_result() {
     lab.write("submissions/roster.csv", "file,student_id,days_late\nann,7,1\n");
     lab.write("points.toml", format!("{POINTS}[late]\npercent_off = [10]\n"));
     let autolab = lab.grade(&["--autolab"]);
-    // Its runs send no record.
+    // The runs of this lab send no record, so the submission fails.
     assert_eq!(autolab.code, 1, "{}", autolab.err);
     let closing = autolab.out.lines().last().expect("a line");
     assert_eq!(closing, r#"{"scoreboard":[0.0,0.0],"scores":{"2A":0.0}}"#);

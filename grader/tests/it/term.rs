@@ -23,14 +23,16 @@ struct Term {
     platform: Platform,
     /// The part that is due.
     part: &'static str,
-    /// The student and the source of each upload for this part. Their place is their time.
+    /// The student and the source of each upload for this part. The index serves as the upload's
+    /// time.
     uploads: Vec<(usize, &'static str)>,
 }
 
 type Files = Vec<(String, Vec<u8>)>;
 
 impl Term {
-    /// Moodle's participants and Gradescope's submissions get new numbers for each assignment.
+    /// The offset for this part's IDs. Moodle's participants and Gradescope's submissions get new
+    /// numbers for each assignment.
     fn offset(&self) -> usize {
         if self.part == "2A" { 7000 } else { 8000 }
     }
@@ -178,7 +180,7 @@ impl Term {
         self.column(&format!("{folder}/gradebook.{ending}"), &self.heading(part))
     }
 
-    /// An empty text stands for a student who has sent nothing.
+    /// Checks each student's points. An empty string stands for a student who has sent nothing.
     #[track_caller]
     fn assert_points(&self, points: [&str; 4]) {
         let scores = format!("{}/scores.csv", self.part);

@@ -304,7 +304,7 @@ fn grade_sh_and_the_grader_report_a_missing_toolchain() {
     assert!(output.err.starts_with("error[toolchain]: cargo cannot be started"), "{}", output.err);
 }
 
-/// The build of the runner takes minutes. Without cargo on the PATH, none can begin.
+/// Building the runner takes minutes. This test has no cargo on the PATH, so no build can begin.
 #[test]
 fn the_go_command_answers_wrong_use_before_it_builds() {
     let project = Path::new(env!("CARGO_MANIFEST_DIR")).join("..");

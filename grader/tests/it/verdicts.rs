@@ -228,7 +228,7 @@ fn what_a_process_leaves_behind_is_ended_too() {
     assert!(is_gone(&child), "the child {child} still runs");
 }
 
-/// Whether the process is gone, or dead and waits until its new parent notices.
+/// Whether the process is gone, or is a zombie that its new parent has not reaped yet.
 fn is_gone(process: &str) -> bool {
     let is_dead = || match std::fs::read_to_string(format!("/proc/{process}/stat")) {
         Ok(stat) => stat.contains(") Z "),

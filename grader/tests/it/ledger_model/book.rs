@@ -23,14 +23,14 @@ pub(super) struct Decision {
 #[derive(Clone, Copy, Debug, Default)]
 pub(super) struct Book {
     pub(super) points_max: u32,
-    /// The days in the roster.
+    /// Each student's days late, according to the roster.
     pub(super) days_late: [u32; 4],
     /// The whole points of each student's runs, and the days late at that grading.
     pub(super) results: [Option<(u32, u32)>; 4],
     pub(super) decisions: [Decision; 4],
     /// The latest cells that exports have shown.
     pub(super) exported: [Grade; 4],
-    /// For a term.
+    /// Each student's total, if this is the book of a whole term.
     pub(super) totals: Option<[Grade; 4]>,
 }
 

@@ -52,7 +52,7 @@ impl Game {
         if self.has_team && 2 <= student { 2..4 } else { student..student + 1 }
     }
 
-    /// Returns the path of the new upload.
+    /// Writes a new upload for a student, and returns its path.
     fn send(&mut self, deadline: usize, student: usize) -> String {
         self.file_count += 1;
         let team = self.team(student);

@@ -9,14 +9,15 @@ use crate::canvas_class::{ALL, CHANGES, Class, upload};
 
 const STEP_COUNT: usize = 16;
 
-/// No upload has code, so nothing is built, and adjustments give the points.
+/// A class and its learning platform. No upload has code, so nothing is built, and all points come
+/// from adjustments.
 struct Course {
     class: Class,
     random: ChaCha8Rng,
     platform: Platform,
     /// The points on the platform for one point of the lab.
     factor: u32,
-    /// In hundredths. `None` for a student who has sent nothing.
+    /// Each student's points, in hundredths. `None` for a student who has sent nothing.
     points: [Option<u32>; 4],
     /// The points that somebody has typed for Ada, who is punctual.
     typed: Option<u32>,
@@ -52,7 +53,7 @@ impl Course {
     }
 
     fn adjust(&mut self, student: usize) {
-        // Few values, so that earlier ones come back. The last is above the maximum.
+        // Use few values, so that earlier ones recur. The last is above the maximum.
         self.points[student] = Some([150, 550, 575, 750, 1200][self.random.random_range(0..5)]);
         let mut table = "student,adjustment,points,reason\n".to_owned();
         for (id, points) in (4101..).zip(self.points) {
