@@ -13,7 +13,7 @@ fn with_bug(old: &str, new: &str, tests: &str) -> Output {
         .lacks("points")
 }
 
-/// The bug is the first statement of `store`, and the report must name its line.
+/// Inserts the buggy `statement` at the start of `store`. The report must name its line.
 #[track_caller]
 fn in_store(statement: &str) -> Output {
     let start = "entries []Entry) {";
@@ -50,7 +50,8 @@ fn a_late_vote_counts() {
         .says("a vote of an earlier term");
 }
 
-/// The timer of the new incarnation ends the resumed election at once, unless its goroutine is late.
+/// After the restart, the election timer ends the resumed election at once, unless its goroutine is
+/// late.
 #[test]
 fn a_candidate_resumes_its_count_in_make() {
     Solution::correct()
@@ -92,7 +93,8 @@ fn a_command_is_not_registered() {
         .says("type not registered for interface: kvraft.Op");
 }
 
-/// The course's tests have one process, in which the first server has registered it.
+/// The course's own tests run all servers in one process, so there the first server has already
+/// registered the command's type.
 #[test]
 fn a_command_may_be_registered_after_raft_has_read_its_log() {
     Solution::correct()

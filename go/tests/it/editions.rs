@@ -2,7 +2,8 @@
 
 use crate::solution::Solution;
 
-/// It compiles only with the course's `labrpc`, and has a function that the solution may use.
+/// A course's test support file. It compiles only with the course's `labrpc`, and has a function
+/// that the solution may use.
 const TESTER: &str = r#"package raft
 import ("testing"; "math"; "6.5840/labrpc")
 type config struct { t *testing.T; network *labrpc.Network }

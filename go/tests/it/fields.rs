@@ -4,7 +4,8 @@ use std::process::Command;
 
 use crate::solution::Solution;
 
-/// No name helps, and the messages count entries from 0.
+/// A correct solution whose message fields have meaningless names, and whose messages count entries
+/// from 0.
 fn obscure() -> Solution {
     let solution = Solution::correct()
         .edit(
@@ -147,7 +148,8 @@ fn with_hidden_no_ops_the_index_in_the_log_counts_and_not_that_of_the_command() 
         .lacks("Number");
 }
 
-/// AppendEntries answers with numbers, two of which mean yes, and RequestVote with texts.
+/// A correct solution whose replies have no booleans. AppendEntries answers with numbers, two of
+/// which mean success, and RequestVote with strings.
 fn with_status_codes() -> Solution {
     let codes = "package raft\ntype status uint8\nconst ( refused status = iota; stored; alive )
         func accepting(count int) status { if count == 0 { return alive }; return stored }";

@@ -26,7 +26,7 @@ fn a_helper_may_name_the_testers_types() {
     calling("labrpc.Misspelt()").exits(5).says("undefined: labrpc.Misspelt");
 }
 
-/// `Make` panics unless `condition` holds.
+/// A solution whose `Make` panics unless `condition` holds.
 fn demanding(condition: &str) -> Solution {
     let check = format!("if !({condition}) {{ panic(`unmet`) }}; rf.restore()");
     Solution::correct().edit("\trf.restore()", &check)

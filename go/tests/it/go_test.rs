@@ -2,7 +2,7 @@
 
 use crate::solution::Solution;
 
-/// Each request for a vote has one more field, and its handler begins with `statement`.
+/// A solution whose vote request has one more field, and whose handler begins with `statement`.
 fn with_field(of_type: &str, value: &str, statement: &str) -> Solution {
     Solution::correct()
         .edit("VoteArgs struct{", &format!("VoteArgs struct{{ Extra {of_type};"))

@@ -10,7 +10,8 @@ fn a_voter_that_has_truncated_its_log_is_not_told_to_compare_logs() {
             "entries []Entry) {
             if end := first + len(entries); end > rf.base && end <= rf.lastIndex() { rf.log = rf.log[:end-rf.base]; rf.persist() }",
         )
-        // Without its term, a refusal does not reveal the loss before the vote does.
+        // Clear the term of a refusal, so that it does not reveal the lost entries before the vote
+        // does.
         .edit("reply.RetryFrom = rf.lastIndex() + 1", "reply.Term, reply.RetryFrom = 0, rf.lastIndex()+1")
         .run("2X::old_requests")
         .says("a server votes for a log that is behind")

@@ -8,7 +8,7 @@ use std::process::Command;
 use tempfile::TempDir;
 
 pub(crate) struct Solution {
-    /// By their paths below `src`.
+    /// The text of each file, by its path below `src`.
     files: BTreeMap<String, String>,
 }
 
@@ -32,7 +32,7 @@ fn read_all(root: &Path) -> BTreeMap<String, String> {
 }
 
 impl Solution {
-    /// Raft and `kvraft`.
+    /// The correct solution of Raft and `kvraft`.
     pub(crate) fn correct() -> Self {
         Self::of_folders(&["raft/", "kvraft/"])
     }
@@ -95,7 +95,7 @@ impl Solution {
         self.files.iter().find_map(find).expect(code)
     }
 
-    /// The beginning of an excerpt's line that has `code`, with its mark.
+    /// The prefix with which a report's source excerpt marks the line that has `code`.
     pub(crate) fn marked(&self, code: &str) -> String {
         let place = self.line_of(code);
         format!(">{:>4} | ", place.rsplit(':').next().expect("a number"))
@@ -109,7 +109,8 @@ impl Solution {
         self.run_by(arguments, |command| command.envs(variables.iter().copied()).output())
     }
 
-    /// Each run also checks that the user's folder stays as it was.
+    /// Writes the solution to a folder, and lets `execute` run the command on it. Also checks that
+    /// the run leaves the user's folder unchanged.
     pub(crate) fn run_by(
         &self,
         arguments: &str,
@@ -143,7 +144,7 @@ impl Output {
         self
     }
 
-    /// No run has failed, not even for a demand of this lab.
+    /// Checks that no run has failed, not even for a requirement that is specific to this lab.
     #[track_caller]
     pub(crate) fn passes(self) -> Self {
         self.exits(0).lacks("Requirements of this lab")
@@ -161,7 +162,7 @@ impl Output {
         self
     }
 
-    /// A report breaks its long lines, and indents the rest.
+    /// Whether the output has `text`, even if the report has wrapped it over several lines.
     fn has(&self, text: &str) -> bool {
         let unbroken = self.text.replace("\n            ", " ").replace("\n      ", " ");
         self.text.contains(text) || unbroken.contains(text)

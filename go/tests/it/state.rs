@@ -45,7 +45,8 @@ fn a_stuck_call_begins_with_the_line_where_it_waits() {
         .says(&format!("code    {}", solution.line_of(wait)));
 }
 
-/// Go draws the order of each map, and the replay iterates over the maps of the state.
+/// Go randomizes the iteration order of each map, and the replay itself iterates over the maps in
+/// the state.
 #[test]
 fn a_solution_that_iterates_over_maps_is_replayed_with_its_state() {
     Solution::correct()

@@ -48,7 +48,8 @@ fn a_persist_that_returns_at_once_is_not_written_yet() {
         .says("in 2 runs");
 }
 
-/// A rival's term could keep up with that of the chosen candidate, in about one run of a hundred.
+/// If a rival learns the raised term early, its term can keep up with that of the chosen candidate.
+/// That affects about one run of a hundred, hence the many runs.
 #[test]
 fn the_chosen_server_is_always_elected_without_restarts() {
     without_persistence().run("deep_conflict late_votes --runs 300").passes();
