@@ -12,7 +12,8 @@ import (
 	"raftlab/source"
 )
 
-// The two states that a server can show, numbered as OfRaft and OfService in guest/lab.
+// The two structs whose fields a replay can show: Raft's and the service's. The numbers match
+// OfRaft and OfService in guest/lab.
 const (
 	ofRaft = iota
 	ofService
@@ -25,6 +26,7 @@ type serverFields struct {
 }
 
 type fieldOwner struct {
+	// Either ofRaft or ofService.
 	server int
 	// The name of the struct that declares the field.
 	name string
@@ -70,7 +72,8 @@ func (f *serverFields) add(t types.Type, server int, seen map[types.Type]bool) {
 	}
 }
 
-// writtenBy returns the server whose fields a simple statement may change.
+// writtenBy reports whether a simple statement may change a field of Raft or of the service, and
+// returns ofRaft or ofService.
 func (f *serverFields) writtenBy(s ast.Stmt) (server int, writes bool) {
 	var targets []ast.Expr
 	switch s := s.(type) {
@@ -89,8 +92,9 @@ func (f *serverFields) writtenBy(s ast.Stmt) (server int, writes bool) {
 	return 0, false
 }
 
-// changedByCalls returns the arguments that calls outside the solution may change, as in `delete(kv.m, k)`,
-// `rf.term.Add(1)` or `atomic.StoreInt32(&rf.dead, 1)`.
+// changedByCalls returns the operands that calls may change, as in `delete(kv.m, k)`,
+// `rf.term.Add(1)` or `atomic.StoreInt32(&rf.dead, 1)`. An argument `&x` counts in any call of the
+// form `a.f(...)`, unless isRead exempts the function.
 func (f *serverFields) changedByCalls(expressions ...ast.Expr) (targets []ast.Expr) {
 	for _, expression := range expressions {
 		call, isCall := expression.(*ast.CallExpr)
@@ -145,7 +149,8 @@ func (f *serverFields) ownerOf(path ast.Expr) (fieldOwner, bool) {
 }
 
 // constants returns the named values of enum-like fields, such as Raft's role. A field counts if
-// the solution assigns it, or compares it with, two or more different integer constants.
+// the solution assigns it, or compares it with, two or more different integer constants. Only the
+// first pair of a parallel assignment is examined.
 func (f *serverFields) constants() []state.Constant {
 	var all []state.Constant
 	add := func(field, value ast.Expr) {

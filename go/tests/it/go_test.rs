@@ -1,4 +1,4 @@
-//! A solution crashes here if it would under `go test`, and only then.
+//! A solution crashes under the runner if it would crash under `go test`, and only then.
 
 use crate::solution::Solution;
 
@@ -42,6 +42,7 @@ fn an_old_value_in_a_reply_gets_a_note() {
     run("reply := AppendReply{RetryFrom: 1}").passes().says("keeps an old value in `RetryFrom`");
 }
 
+/// Exit code 124 is a framework error: the report blames the runner, and not the solution.
 #[test]
 fn a_handler_that_the_runner_cannot_call_is_no_bug() {
     Solution::correct()
@@ -80,6 +81,8 @@ fn no_signal_arrives() {
     Solution::correct().with("raft/signals.go", handler).run("initial_election").passes();
 }
 
+/// A solution with a fake tester, whose `start` has this body. The runner only reads the body, to
+/// see whether the tester receives from the apply channel before it calls `Make`.
 fn with_tester(start: &str) -> Solution {
     let tester = format!(
         "package raft\nimport \"testing\"\ntype config struct{{ t *testing.T }}
@@ -95,6 +98,7 @@ const RECEIVES_FIRST: &str = "go drain(c); Make(nil, 0, nil, c)";
 fn make_may_apply_entries_only_if_its_tester_receives_first() {
     let replay = "for rf.lastApplied < rf.commitIndex { rf.lastApplied++; \
         applyCh <- ApplyMsg{CommandValid: true, CommandIndex: rf.lastApplied, Command: rf.log[rf.lastApplied].Command} }";
+    // This solution saves and restores its commit index, and applies up to there inside `Make`.
     let replaying = |start| {
         with_tester(start)
             .edit("Term, Vote, Base int", "Commit, Term, Vote, Base int")
@@ -108,6 +112,8 @@ fn make_may_apply_entries_only_if_its_tester_receives_first() {
     late.run("persist1").exits(1).says("`Make` sends on the apply").says(&late.line_of(replay));
 }
 
+/// The runner's own receiver ends with `Make`, and the report must not list it as an ended thread
+/// of the solution. The sleep lets the receiver start, and the missing election fails the run.
 #[test]
 fn the_goroutine_that_receives_during_make_gets_no_blame() {
     with_tester(RECEIVES_FIRST)

@@ -1,4 +1,6 @@
-// Memo changes a log at random, and compares gob's bytes with and without the overlay's memo and caches.
+// Memo changes a log at random, and checks that the overlay's patches to gob change no byte of its
+// encoding. The memo (lab_memo.go) reuses the bytes of slice elements that gob has encoded before.
+// The caches (lab_cache.go) share type descriptions and a buffer between encoders.
 package main
 
 import (
@@ -23,6 +25,8 @@ type entry struct {
 	Shared  *int
 }
 
+// encode uses the memo for slices with at least memoMin elements. math.MaxInt turns off both the
+// memo and the caches.
 func encode(memoMin int, values ...any) []byte {
 	gob.LabMemoMin = memoMin
 	gob.LabCaches = memoMin < math.MaxInt
@@ -42,7 +46,7 @@ func main() {
 	gob.Register(map[int]int{})
 	random := rand.New(rand.NewSource(1))
 	shared := []int{0}
-	data := make([]byte, 43)
+	data := make([]byte, 43) // 32 + 8 + 3 bytes reach all three loops of labEqualPrefix
 	draw := func() entry {
 		key := fmt.Sprint(random.Intn(99))
 		commands := []any{nil, key, 7, op{key, nil}, op{key, list{}}, list{shared}, data, &op{key, data}, map[int]int{1: 1}}
