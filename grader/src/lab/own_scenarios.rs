@@ -23,8 +23,8 @@ pub(crate) fn may_be_named_by(word: &str, workspace: &Path) -> bool {
     has(word) || text().contains(&format!("\"{PART}::{word}\""))
 }
 
-/// Removes the scenarios from `copy`, a copy of a workspace. They might not compile with a
-/// submission.
+/// Replaces the scenarios by an empty list in `copy`, the grader's private copy of a workspace.
+/// They might not compile with a submission.
 pub(crate) fn remove_from(copy: &Path) -> io::Result<()> {
     let file = copy.join(FILE);
     if !file.exists() {

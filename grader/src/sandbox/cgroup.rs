@@ -216,8 +216,8 @@ impl Drop for JobGroup {
     fn drop(&mut self) {
         for folder in &self.folders {
             let by = Instant::now() + EMPTY_WITHIN;
-            // The group is busy until its last process has ended. If the group stays, it is empty
-            // and small.
+            // The group is busy until its last process has ended. If that takes too long, the
+            // group stays, and `remove_abandoned` of a later grader removes it.
             while let Err(error) = fs::remove_dir(folder)
                 && error.kind() == io::ErrorKind::ResourceBusy
                 && Instant::now() < by

@@ -1,4 +1,4 @@
-//! A small class on Canvas, for the tests of a term.
+//! A class of four students on Canvas, for the tests of gradebooks, decisions and results folders.
 
 use std::collections::BTreeMap;
 use std::fs;
@@ -16,6 +16,7 @@ pub(crate) const BO: &str = "late/bo_4102_900002_lab.zip";
 pub(crate) const DOV: &str = "late/dov_4104_900003_lab.zip";
 pub(crate) const ALL: &str = "results/gradebook.csv";
 pub(crate) const CHANGES: &str = "results/gradebook-changes.csv";
+/// The heading of the column for part 2A in an export.
 pub(crate) const LAB: &str = "Lab 2A (1)";
 
 pub(crate) struct Class {
@@ -136,11 +137,12 @@ impl Class {
     /// The ID and the points of each student in a file to import.
     pub(crate) fn imported(&self, file: &str, heading: &str) -> Vec<String> {
         let mut lines = self.lab.columns(file, &["ID", heading]);
-        lines.retain(|line| !line.starts_with(' '));
+        lines.retain(|line| !line.starts_with(' ')); // the row "Points Possible" has no ID
         lines
     }
 
-    /// All files of a folder of results, without the runs that wait in `.new`.
+    /// All files of a folder of results, except for `.lock` and `.new`. A stopped command leaves
+    /// its runs in `.new`, for a later command to continue.
     pub(crate) fn files(&self, folder: &str) -> BTreeMap<PathBuf, Vec<u8>> {
         fn add(path: &Path, files: &mut BTreeMap<PathBuf, Vec<u8>>) {
             for entry in fs::read_dir(path).into_iter().flatten().flatten() {

@@ -29,8 +29,8 @@ pub(crate) fn build_with_or_without(
     if uses.is_empty() {
         return without_ambiguous_log(build, folder);
     }
-    // The sources mention a forbidden name of the crate `log`. If they compile without the crate,
-    // that name is the student's own, and is allowed.
+    // The sources mention `set_max_level`. That function of `log` is forbidden, because all servers
+    // share the level. If the sources compile without the crate, the name is the student's own.
     let refused = Err(NotBuilt::Refused(uses.join("\n")));
     if sources.files.values().any(|text| text.contains(HIDDEN)) {
         return refused;
@@ -44,8 +44,8 @@ pub(crate) fn build_with_or_without(
     }
 }
 
-/// Calls `build`, and again without the crate `log` if that name is ambiguous. If this does not
-/// help, returns the errors of the first build.
+/// Calls `build`, and again without the crate `log` if that name is ambiguous. If the same crates
+/// still fail, returns the errors of the first build.
 fn without_ambiguous_log(
     mut build: impl FnMut() -> Result<Battery, NotBuilt>,
     folder: &Path,
@@ -73,7 +73,8 @@ fn without_ambiguous_log(
     }
 }
 
-/// Renames the dependency `log` in the manifest of `krate`. `Cargo.lock` stays valid.
+/// Renames the dependency `log` in the manifest of `krate`, in the grader's private copy of the
+/// workspace. `Cargo.lock` stays valid.
 fn hide(workspace: &Path, krate: &str) -> io::Result<()> {
     let path = workspace.join(krate).join("Cargo.toml");
     let text = fs::read_to_string(&path)?;

@@ -47,7 +47,7 @@ impl Runs {
     }
 }
 
-/// Builds the battery in `folder`, and does these runs.
+/// Builds the battery in `folder` into `target`, and runs each test with seed 1.
 ///
 /// Never build it in the project's own target folder. Cargo would confuse the crates of the two,
 /// and the project would then have a battery with the skeletons.
@@ -61,6 +61,7 @@ pub(super) fn run_tests(
     let flags = Vec::from_iter(flags.iter().map(String::as_str));
     let battery = build(folder, &flags, false, Some(target))?;
     let mut grading = Grading::of_project(folder)?;
+    // The skeletons fail under the virtual clock, and must be checked under the real one too.
     grading.file.real_only_if_virtual_passes = false;
     let plan = Plan {
         tests: tests.unwrap_or_else(|| grading.test_names().collect()),

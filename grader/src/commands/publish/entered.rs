@@ -1,5 +1,8 @@
 //! Turns the grades that somebody has entered on the learning platform into decisions, the rows of
 //! `decisions.csv`.
+//!
+//! An *export* is a gradebook that comes from the platform. An *offer* is a grade that the grader
+//! has written for import there.
 
 use std::fs;
 
@@ -38,6 +41,8 @@ impl Draft<'_> {
             if self.outcome.overwrites && is_named && self.can_overwrite(target, report, &cell) {
                 self.overwrite(target, report, id, &cell);
             } else if let Some(computed) = self.computed(target, report, id, &cell) {
+                // The platform may have computed the cell, for example by rounding, so it is not
+                // adopted. `readings` tells the instructor that it may also have been typed.
                 let readings = self.accept(target, report, id, &cell, &computed);
                 if (is_named || self.books.is_export_new) && !not_assigned.contains(id) {
                     unclear.extend(readings);
@@ -82,8 +87,8 @@ impl Draft<'_> {
         }
     }
 
-    /// Whether `--overwrite` may replace `cell`: the student must have a grade that did not come
-    /// from this column. Only a decision can replace an excuse.
+    /// Whether `--overwrite` has a grade to put in place of `cell`: either a decided grade that was
+    /// not adopted from this column, or the grade in `report`. Only the first can replace an excuse.
     fn can_overwrite(&self, target: Target<'_>, report: &Report, cell: &ExportedCell) -> bool {
         let has_row = self.decisions.about(&report.subject()).grade.is_some();
         let is_decided = if has_row {
@@ -135,6 +140,7 @@ impl Draft<'_> {
         let decided = self.decided(report);
         let ours = target.grade(&decided).unwrap_or("none".to_owned());
         let grade = target.ruling_for(report, &cell.grade);
+        // A report names its deadline only in the folder of an academic term, which has a total.
         if grade.is_none() && !report.deadline.is_empty() {
             self.lines.push(format!(
                 "note    `{text}` of {name} in `{heading}` is no score, so the total counts {ours}"
@@ -200,12 +206,14 @@ impl Draft<'_> {
         }
     }
 
+    /// Lets the next import replace `cell`, and withdraws any decision that was adopted from it.
     fn overwrite(&mut self, target: Target<'_>, report: &Report, id: &str, cell: &ExportedCell) {
         if self.is_edit(target, report, id, cell)
             || self.computed(target, report, id, cell).is_some()
         {
             self.books.offers.overrule(&target.column.key, id, &cell.grade);
         }
+        // The gradebook skips a cell that is no score, such as a letter, unless it is listed here.
         if target.ruling(&cell.grade).is_none() {
             self.books.overwritten.add(&target.column.key, id, &cell.grade, true);
         }

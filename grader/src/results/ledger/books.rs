@@ -14,12 +14,13 @@ use crate::error::GradeError;
 pub(crate) struct Books {
     pub(crate) exports: Exports,
     pub(crate) offers: Offers,
-    /// The grades entered by others that `--overwrite` allows the grader to replace.
+    /// The cells that are no score, such as letter grades, and that `--overwrite` allows the grader
+    /// to replace.
     pub(crate) overwritten: Offers,
     /// `exports` and `offers` as they were before this command.
     pub(crate) earlier_exports: Exports,
     pub(crate) earlier_offers: Offers,
-    /// For a term: the exports and offers of its deadlines' folders.
+    /// In the folder of an academic term: the exports and offers of its deadlines' folders.
     pub(crate) other_exports: Exports,
     pub(crate) other_offers: Vec<Offers>,
     /// Whether this command was given a new export, which shows the platform's current grades.
