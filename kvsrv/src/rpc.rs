@@ -7,9 +7,9 @@ use serde::{Deserialize, Serialize};
 labrpc::service! {
     /// The requests of clerks. The server implements this trait: its methods are the handlers.
     pub trait KvRpc {
-        /// Reads a key (V1).
+        /// Reads a key (rule V1).
         fn get(&self, args: GetArgs) -> GetReply;
-        /// Writes a key, if it has the expected version (V2).
+        /// Writes a key, if it has the expected version (rule V2).
         fn put(&self, args: PutArgs) -> PutReply;
     }
     /// Calls the server.
@@ -41,7 +41,8 @@ pub struct PutArgs {
     pub version: u64,
 }
 
-/// Reply to a put. It has no `Maybe`, because the server always knows what it did.
+/// Reply to a put. Unlike the clerk's `labapi::PutOutcome`, it has no `Maybe`, because the server
+/// always knows what it did.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum PutReply {
     /// The key has the new value.
@@ -52,10 +53,10 @@ pub enum PutReply {
     WrongVersion,
 }
 
-/// The reply, or `None` if the network lost the request or the reply (V4).
+/// The reply, or `None` if the network lost the request or the reply (rule V4).
 ///
 /// # Panics
-/// If labgob cannot encode or decode a message: then this file has a bug.
+/// If the codec, `labgob`, cannot encode or decode a message: then this file has a bug.
 pub(crate) fn received<R>(reply: Result<R, RpcError>) -> Option<R> {
     match reply {
         Ok(reply) => Some(reply),
