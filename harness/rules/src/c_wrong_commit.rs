@@ -1,4 +1,6 @@
 //! Chooses the violation after a check of `c_commit` has found a wrongly committed or applied entry.
+//!
+//! IDs such as C1 name rules of the student guide. The file for each letter declares its rules.
 
 use crate::role::Role;
 use crate::{
@@ -92,6 +94,7 @@ impl Observations {
         let known = &self.servers[server];
         let applied = || format!("it applied {} at index {index}", shown(command));
         let given = || known.started.iter().find(|(given, _)| **given == *command);
+        // The `named` fields are the highest commit indexes that leaders have sent to this server.
         let named = known.commit.named;
         // Whether only heartbeats can have brought such a high commit index: no message with
         // entries has, and none from the leader of an earlier term.
@@ -122,7 +125,9 @@ impl Observations {
                 None => self.why_uncommitted(server, term, index),
             };
             // A leader that wrongly commits an entry of its own term applies the older entries
-            // first. So an old entry does not prove a violation of C1 here.
+            // first. So an old entry does not prove a violation of C1 here. The leader has an entry
+            // of its own if it has sent one, or if `start` got a command after the last
+            // acknowledgement.
             let has_own_entry = self.entries.has_entry_of(term)
                 || known.started.last().is_some_and(|(_, successes)| *successes == known.successes);
             let is_unproven = breach == Breach::COMMIT_OF_OLD_TERM && has_own_entry;
@@ -180,8 +185,8 @@ impl Observations {
             return violation;
         }
         let known = &self.servers[who.server];
-        // Old commit indexes arrive all the time, so a snapshot at exactly this index is the better
-        // explanation.
+        // If the server has received a snapshot that ends at `last` or just before `index`, do not
+        // blame a lower commit index. Those arrive all the time, so the snapshot is more likely.
         let is_at_snapshot =
             [last, index.saturating_sub(1)].iter().any(|it| known.snapshots_sent.contains(it));
         let breach = if !is_at_snapshot && let Some(commit) = known.commit.moved_back(last, index) {

@@ -24,6 +24,8 @@ pub(crate) const RULES: &[Rule] = &[
         "`start`, `state` and every loop check the flag, and `kill` wakes every waiting thread"),
 ];
 
+// The kinds of violation. Each has a severity, the rules that it proves or suggests, the start of
+// its trail (`follows`), and its symptom. `Description` in breach.rs explains each part.
 breaches! {
     LEADER_LOST_WITH_PEER: Limit, suggests ["S3", "S1", "E9", "R3", "E1", "L4"], follows Candidacy,
         "no agreement: another election begins while a peer does not answer";
@@ -51,7 +53,7 @@ pub fn check_undisturbed(leader: usize, silent: usize, disturbed: Option<u64>) -
 }
 
 /// Checks S5: `live` has the threads of `server` that still run `limit` after `kill`, and must be
-/// empty.
+/// empty. Overload excuses a violation only if it took a large part of `limit`.
 pub fn check_threads_ended(server: usize, live: &[ThreadReport], limit: Duration) -> Check {
     const NAMED_MAX: usize = 6;
     if live.is_empty() {

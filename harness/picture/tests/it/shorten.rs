@@ -19,6 +19,7 @@ fn old_events_are_removed_and_their_changes_stay() {
     ];
     events[3].cause = Some(2);
     events.extend((0..10_000).map(|n| event(5_000_000 + n, "ok", Change::default())));
+    // The failure's text refers to the vote by its time, so the vote must stay.
     events[2].named_as = "3.000 s".to_owned();
     let mut picture = Picture { servers: 1, events, ..Picture::default() };
     picture.shorten();
@@ -31,6 +32,7 @@ fn old_events_are_removed_and_their_changes_stay() {
     );
     assert_eq!(picture.events[0].now.log, Some((1, vec![1, 1, 2])), "the log is still complete");
     assert_eq!(picture.events[1].cause, Some(0), "causes have their new indexes");
+    // `shorten` drops an `until` that is not later than the event itself.
     assert_eq!(picture.events[1].now.until, None, "this event is a single moment");
     assert_eq!(picture.events.len() + picture.left_out, 10_004);
 }

@@ -79,12 +79,14 @@ fn an_event_that_sums_up_several_tells_when_the_last_one_happened() {
 fn nine_servers_have_a_column_each_too() {
     let text = trace(&picture(9), &View { width: 80, ..View::default() });
     assert!(text.lines().all(|line| line.chars().count() <= 80), "{text}");
+    // The 1 is the server's new term. A text that finds no room moves to an extra row.
     assert_eq!(text.matches("1 votes for 0").count(), 8, "no word is cut: {text}");
 }
 
 #[test]
 fn the_last_lines_are_shown_and_the_others_counted() {
     let text = trace(&picture(3), &View { width: 80, lines_max: Some(2), ..View::default() });
+    // The four lines are the candidacy, the votes with the new leader, a pause, and the print.
     assert!(text.starts_with("(4 lines before; --all shows them)"), "{text}");
     assert!(text.contains("server 0 applied nothing") && !text.contains("votes"), "{text}");
 }
