@@ -21,8 +21,10 @@ const REFUSAL: u8 = 1;
 pub(super) enum Opening {
     /// Starts a connection for requests. The reply has the members that the server knows.
     Greeting(Greeting),
-    /// Asks only for the ID of the server's folder.
+    /// Asks only for the ID of the server's data folder. A server that is greeted by an unknown
+    /// folder sends this to the caller's address in `--peers`, to confirm the caller.
     Question,
+    /// The opening of another version of the protocol. Only tests write this variant.
     OtherVersion,
 }
 
@@ -49,6 +51,7 @@ impl Opening {
     pub(super) fn decode(body: &[u8]) -> Option<Self> {
         if let Some(json) = body.strip_prefix(GREETING) {
             let greeting: Greeting = serde_json::from_slice(json).ok()?;
+            // The caller must list its own folder under its own number, so `from` is also in range.
             let is_sound = greeting.members.knows(greeting.from.into(), greeting.members.own);
             return is_sound.then_some(Self::Greeting(greeting));
         }

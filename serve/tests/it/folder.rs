@@ -13,6 +13,7 @@ fn data_file(single: &Single) -> PathBuf {
 #[test]
 fn writes_survive_kills_with_and_without_a_snapshot() {
     let single = Single::new();
+    // A limit of 0 means no snapshots, and 1 forces them. Dropping `server` kills it.
     for (snapshot_above, value) in [("0", "a"), ("1", "b")] {
         let server = Running::start(single.command().args(["--snapshot-above", snapshot_above]));
         assert_eq!(server.ask("POST /kv/k", value).0, 204);
@@ -45,7 +46,7 @@ fn a_wrong_folder_is_refused_and_stays_as_it_is() {
 
     let whole = fs::read(data_file(&single)).expect("the file");
     let mut changed = whole.clone();
-    changed[1030] ^= 1;
+    changed[1030] ^= 1; // in the third block of 512 bytes; the first is the header
     for (damaged, reason) in [
         (&changed[..], "the block at byte 1024 has a wrong checksum"),
         (&whole[..2048], "it has 2048 bytes"),
@@ -60,7 +61,8 @@ fn a_wrong_folder_is_refused_and_stays_as_it_is() {
     assert_eq!(moved.ask("GET /kv/k", "").1, "v");
 }
 
-/// A limit on the file size simulates the full disk.
+/// A limit on the file size simulates the full disk. The first data file, of about 1 MiB, fits into
+/// its 1,100 KiB. The larger file that replaces it when it is full does not.
 #[test]
 fn a_full_disk_stops_the_server_and_loses_no_acknowledged_write() {
     let single = Single::new();
