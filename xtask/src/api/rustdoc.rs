@@ -8,6 +8,8 @@ use cargo_metadata::{DependencyKind, Metadata, Package};
 use rustdoc_types::{Attribute, Crate, FORMAT_VERSION, Id, Item, ItemKind};
 use xshell::{Shell, cmd};
 
+/// The flags for rustdoc. The listing needs hidden items too, because their names can clash with
+/// names in a submission.
 pub(super) const FLAGS: [&str; 3] =
     ["-Zunstable-options", "--output-format=json", "--document-hidden-items"];
 /// A script that runs rustdoc with `RUSTC_BOOTSTRAP`, which its unstable JSON output needs. Cargo
@@ -140,7 +142,7 @@ fn framework(metadata: &Metadata) -> Vec<&Package> {
     packages
 }
 
-/// The items with these IDs, without private ones.
+/// The items with these IDs. Private ones are skipped, because rustdoc's index lacks them.
 pub(super) fn items<'a>(docs: &'a Crate, ids: &'a [Id]) -> impl Iterator<Item = &'a Item> {
     ids.iter().filter_map(|id| docs.index.get(id))
 }

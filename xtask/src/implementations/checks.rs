@@ -1,4 +1,7 @@
-//! The steps of `ci` and `release` that test other Rafts.
+//! The steps of `ci` and `release` that test Rafts other than the reference.
+//!
+//! `selftest/implementations.toml` lists them. Each is either a *solution* of the lab, or an
+//! adapter for a Raft *library*.
 
 use anyhow::{Result, ensure};
 use xshell::{Shell, cmd};
@@ -47,6 +50,7 @@ pub(crate) fn remaining_rafts(sh: &Shell) -> Result<()> {
 }
 
 pub(crate) fn many_seeds(sh: &Shell, figures: &mut Figures) -> Result<()> {
+    // Only a slow Raft has a limit on the trials of a randomized test.
     let (slow, fast): (Vec<_>, Vec<_>) =
         configurations(sh)?.into_iter().partition(|it| it.of.trials.is_some());
     for (group, seeds) in [(fast, 10), (slow, 3)] {
@@ -65,7 +69,8 @@ pub(crate) fn many_seeds(sh: &Shell, figures: &mut Figures) -> Result<()> {
 }
 
 /// Stress-tests the Rafts under the real clock. A default grading runs only some tests under this
-/// clock, so here the solutions are built as packages, like the libraries.
+/// clock, so the solutions are not graded here. Like a library, each gets its own battery
+/// from cargo.
 pub(crate) fn real_clock(sh: &Shell) -> Result<()> {
     let effort = without_old_results(sh, 1, "release")?;
     let flags = ["--clock", "real", "--jobs", "20"];
@@ -81,6 +86,7 @@ pub(crate) fn real_clock(sh: &Shell) -> Result<()> {
     ensure_no_failure(&tallies).map(drop)
 }
 
+/// Grades the libraries that implement lab 5 (the feature `extensions`). Each grading must pass.
 pub(crate) fn grade_lab5(sh: &Shell, figures: &mut Figures) -> Result<()> {
     for library in configurations(sh)?.iter().filter(|it| it.features.contains("extensions")) {
         let battery = build(sh, &library.of, &library.features, "release")?;
