@@ -17,7 +17,7 @@ const (
 	budget = 5_000_000
 	// An iteration costs this many times as much after a request to the host, such as a lock or
 	// a pause. A loop that takes a lock is more likely to poll, and slower to simulate.
-	lockFactor = 25
+	requestFactor = 25
 	// A loop that was busy before counts as busy again after only this many iterations.
 	iterationsAgain = 16
 )
@@ -41,7 +41,7 @@ func (l *Loop) Next(number, cost int) {
 	}
 	if l.requests != runtime.LabRequests {
 		l.requests = runtime.LabRequests
-		cost *= lockFactor
+		cost *= requestFactor
 	}
 	l.cost += cost
 	l.iterations++

@@ -13,7 +13,7 @@ use crate::lab::points::Grading;
 use crate::reports::progress::Progress;
 use crate::reports::{coverage, rates, thousands};
 use crate::results::{self, Entry, FILE, Head, Log, Reaches, Tally};
-use crate::run::plan::{Run, default_widths};
+use crate::run::plan::{Run, default_parallel_runs};
 use crate::run::pool::in_parallel;
 use crate::run::report::RunReport;
 use crate::run::runner::{FinishedRun, Purpose, Runner};
@@ -46,7 +46,7 @@ pub(crate) fn stress(args: &StressArgs) -> Result<u8, GradeError> {
     let mut head = head.of_share(Some(shard));
     let mut results = Results::open(args, &mut head)?;
 
-    let width = args.jobs.map_or(default_widths().of(args.clock), usize::from);
+    let width = args.jobs.map_or(default_parallel_runs().of(args.clock), usize::from);
     let by = source.map_or(String::new(), |source| format!(" ({source})"));
     remark!(
         "stress  {} tests, {} clock, {width} at once, share {shard}{by}\nversion {}\nresults {}",

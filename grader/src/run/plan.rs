@@ -59,7 +59,7 @@ pub(crate) struct Plan {
     pub(crate) runs: Option<NonZeroU32>,
     pub(crate) seeds: Seeds,
     /// How many runs happen at once.
-    pub(crate) widths: PerClock<usize>,
+    pub(crate) parallel_runs: PerClock<usize>,
     /// The plan only passes `shows_seeds` and `framework_hash` on to the reports.
     pub(crate) shows_seeds: bool,
     pub(crate) framework_hash: String,
@@ -67,7 +67,7 @@ pub(crate) struct Plan {
 
 /// How many runs happen at once if no flag says otherwise: one for each core; under the real clock,
 /// where runs sleep most of the time, six for each core.
-pub(crate) fn default_widths() -> PerClock<usize> {
+pub(crate) fn default_parallel_runs() -> PerClock<usize> {
     let cores = std::thread::available_parallelism().map_or(1, usize::from);
     PerClock { of_virtual: cores, of_real: 6 * cores }
 }
@@ -94,7 +94,9 @@ impl Plan {
     /// The time that `run` adds to a grading, if it is under the real clock. Several run at once.
     pub(crate) fn real_time(&self, run: &Run) -> Duration {
         match self.grading.test(&run.test) {
-            Some(test) if run.clock == Clock::Real => test.real_time / self.widths.of_real as u32,
+            Some(test) if run.clock == Clock::Real => {
+                test.real_time / self.parallel_runs.of_real as u32
+            }
             _ => Duration::ZERO,
         }
     }

@@ -5,7 +5,7 @@ use parking_lot::Mutex;
 
 use crate::error::GradeError;
 use crate::run::open_files::make_room_for;
-use crate::run::plan::default_widths;
+use crate::run::plan::default_parallel_runs;
 use crate::run::supervise::again_while_refused;
 use crate::support::interrupt::interrupted;
 
@@ -22,7 +22,7 @@ pub(crate) fn run_all<T: Send, R: Send>(
     mut tell: impl FnMut(&T, R, u32) -> bool,
 ) -> Result<(), GradeError> {
     // Undecided runs mostly sleep. One at a time, they would take many minutes.
-    let few = width.min(default_widths().of_real);
+    let few = width.min(default_parallel_runs().of_real);
     for (attempt, width) in (1..).zip([width, few, few, 1]) {
         let due = std::mem::take(&mut tasks);
         let work = |task| Some((make(&task)?, task));

@@ -388,7 +388,7 @@ mod tests {
     }
 
     #[test]
-    fn version_2_is_handed_down_if_the_grader_is_alone() {
+    fn the_grader_stays_in_its_group_if_the_controllers_are_enabled() {
         let folder = tempfile::tempdir().expect("a folder");
         let own = vec![folder.path().to_owned()];
         fs::write(folder.path().join("cgroup.subtree_control"), "cpu memory pids").expect("a file");

@@ -186,7 +186,7 @@ impl Observations {
         let cause = if !self.entries.has_reached(last, server) {
             Some("E6")
         } else {
-            self.servers[server].snapshots_sent.contains(&held.index).then_some("N5")
+            self.servers[server].snapshots_received.contains(&held.index).then_some("N5")
         };
         violation.unproven_if(self.may_be_damaged(server)).likely_caused_by(cause)
     }

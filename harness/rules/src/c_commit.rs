@@ -151,7 +151,7 @@ impl Observations {
         let known = &self.servers[who.server];
         if !self.can_judge(who)
             || known.own_snapshots.contains(&index)
-            || known.snapshots_sent.contains(&index)
+            || known.snapshots_received.contains(&index)
         {
             return Ok(());
         }

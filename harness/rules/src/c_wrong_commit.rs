@@ -56,7 +56,8 @@ impl Observations {
         let known = &self.servers[server];
         let applied = || format!("it applied {} at index {index}", shown(command));
         // If a snapshot covers one entry too many, all later entries have wrong indexes.
-        let follows_snapshot = known.own_snapshots.first().is_some_and(|last| *last < index);
+        let follows_snapshot =
+            known.own_snapshots.first().is_some_and(|snapshot_index| *snapshot_index < index);
         let was_refused = known.refused.iter().any(|given| **given == *command);
         let (breach, why) = match self.entries.index_of(command, server) {
             Some(other) if follows_snapshot => (
@@ -94,24 +95,24 @@ impl Observations {
         let known = &self.servers[server];
         let applied = || format!("it applied {} at index {index}", shown(command));
         let given = || known.started.iter().find(|(given, _)| **given == *command);
-        // The `named` fields are the highest commit indexes that leaders have sent to this server.
-        let named = known.commit.named;
+        let received_max = known.commit.received_max;
         // Whether only heartbeats can have brought such a high commit index: no message with
         // entries has, and none from the leader of an earlier term.
         let is_by_heartbeat =
-            known.commit.named_with_entries.max(known.commit.named_too_late) < index;
+            known.commit.received_with_entries_max.max(known.commit.received_stale_max) < index;
         let is_leader = known.known_state().role == Some(Role::Leader);
-        let (breach, why) = if known.commit.is_alone && !is_leader {
+        let (breach, why) = if known.commit.has_no_leader_since_restart && !is_leader {
             let why = "; it has not heard from a leader since its restart";
             (Breach::APPLIED_AFTER_RESTART, why.to_owned())
-        } else if index <= named {
+        } else if index <= received_max {
             let why = format!(
-                "; it has received commit index {named}, but no message confirmed this entry"
+                "; it has received commit index {received_max}, but no message confirmed this entry"
             );
             (Breach::APPLIED_UNVERIFIED, why)
-        } else if index <= known.commit.named_too_late {
-            let named = known.commit.named_too_late;
-            let why = format!("; commit index {named} came from the leader of an earlier term");
+        } else if index <= known.commit.received_stale_max {
+            let received_max = known.commit.received_stale_max;
+            let why =
+                format!("; commit index {received_max} came from the leader of an earlier term");
             (Breach::STALE_COMMIT_ADOPTED, why)
         } else if let KnownState { role: Some(Role::Leader), term, .. } = known.known_state() {
             let given = given().filter(|(_, successes)| *successes == known.successes);
@@ -188,7 +189,7 @@ impl Observations {
         // If the server has received a snapshot that ends at `last` or just before `index`, do not
         // blame a lower commit index. Those arrive all the time, so the snapshot is more likely.
         let is_at_snapshot =
-            [last, index.saturating_sub(1)].iter().any(|it| known.snapshots_sent.contains(it));
+            [last, index.saturating_sub(1)].iter().any(|it| known.snapshots_received.contains(it));
         let breach = if !is_at_snapshot && let Some(commit) = known.commit.moved_back(last, index) {
             violation.seen += &format!("; a leader's message had the lower commit index {commit}");
             Breach::COMMIT_WENT_BACK
@@ -196,7 +197,7 @@ impl Observations {
             Breach::SNAPSHOT_NOT_DELIVERED
         } else if 1 < who.incarnation && is_first {
             Breach::OUT_OF_ORDER_AFTER_RESTART
-        } else if (1..=last).contains(&index) && known.snapshots_sent.contains(&(index - 1)) {
+        } else if (1..=last).contains(&index) && known.snapshots_received.contains(&(index - 1)) {
             Breach::APPLIED_SET_BACK
         } else if index < last {
             Breach::DELIVERED_AGAIN

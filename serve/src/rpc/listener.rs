@@ -112,7 +112,7 @@ fn answer_opening(connection: &mut Connection, network: &Network) -> Result<Opti
             admit(&greeting, network)?;
             (Some(greeting.from), message::to_json(&network.membership.members()))
         }
-        Opening::Question => (None, network.membership.members().own.to_le_bytes().to_vec()),
+        Opening::FolderIdRequest => (None, network.membership.members().own.to_le_bytes().to_vec()),
         Opening::OtherVersion => return Err(Refusal::OtherVersion),
     };
     connection.send(|to| message::write_reply(to, &reply))?;

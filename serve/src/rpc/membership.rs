@@ -111,7 +111,7 @@ impl Membership {
 /// Asks the server at `address` for the ID of its folder.
 fn folder_at(address: &Address) -> Option<FolderId> {
     let mut connection = Connection::open(address).ok()??;
-    connection.send(|to| Opening::Question.write(to)).ok()?;
+    connection.send(|to| Opening::FolderIdRequest.write(to)).ok()?;
     let answer = message::decode_answer(connection.receive(Opening::BYTES_MAX).ok()?).ok()?;
     Some(FolderId::from_le_bytes(answer.try_into().ok()?))
 }

@@ -10,7 +10,7 @@ use crate::members::Members;
 
 /// The prefixes of a connection's first frame. The number in them is the version of the protocol.
 const GREETING: &[u8] = b"raftlab rpc 2\n";
-const QUESTION: &[u8] = b"raftlab rpc 2?";
+const FOLDER_ID_REQUEST: &[u8] = b"raftlab rpc 2?";
 const ANY_VERSION: &[u8] = b"raftlab rpc ";
 /// The last byte of an answer says whether the rest is a reply, or the reason for a refusal.
 const REPLY: u8 = 0;
@@ -23,7 +23,7 @@ pub(super) enum Opening {
     Greeting(Greeting),
     /// Asks only for the ID of the server's data folder. A server that is greeted by an unknown
     /// folder sends this to the caller's address in `--peers`, to confirm the caller.
-    Question,
+    FolderIdRequest,
     /// The opening of another version of the protocol. Only tests write this variant.
     OtherVersion,
 }
@@ -43,7 +43,7 @@ impl Opening {
     pub(super) fn write(&self, stream: impl Write) -> Result<(), FrameError> {
         match self {
             Self::Greeting(greeting) => frame::write(stream, &[GREETING, &to_json(greeting)]),
-            Self::Question => frame::write(stream, &[QUESTION]),
+            Self::FolderIdRequest => frame::write(stream, &[FOLDER_ID_REQUEST]),
             Self::OtherVersion => frame::write(stream, &[ANY_VERSION]),
         }
     }
@@ -56,7 +56,7 @@ impl Opening {
             return is_sound.then_some(Self::Greeting(greeting));
         }
         match body {
-            QUESTION => Some(Self::Question),
+            FOLDER_ID_REQUEST => Some(Self::FolderIdRequest),
             _ => body.starts_with(ANY_VERSION).then_some(Self::OtherVersion),
         }
     }

@@ -7,7 +7,7 @@ use clap::Args;
 
 use super::{BatteryArgs, Profile, ScaleArgs};
 use crate::lab::points::{Grading, PerClock};
-use crate::run::plan::{ClockChoice, Plan, default_widths};
+use crate::run::plan::{ClockChoice, Plan, default_parallel_runs};
 use crate::run::seeds::Seeds;
 use crate::run::shard::Shard;
 use crate::sandbox::{Level, Required};
@@ -127,15 +127,15 @@ impl GradeArgs {
         runs: Option<NonZeroU32>,
     ) -> Plan {
         let framework_hash = self.battery.framework_hash();
-        let mut widths = default_widths();
+        let mut parallel_runs = default_parallel_runs();
         if clocks == ClockChoice::Both {
             // The CPU-heavy tests run only under the virtual clock, so more real-clock runs fit on
             // a core.
-            widths.of_real = 16 * widths.of_virtual;
+            parallel_runs.of_real = 16 * parallel_runs.of_virtual;
         }
-        let widths = PerClock {
-            of_virtual: self.jobs.map_or(widths.of_virtual, usize::from),
-            of_real: self.real_jobs.map_or(widths.of_real, usize::from),
+        let parallel_runs = PerClock {
+            of_virtual: self.jobs.map_or(parallel_runs.of_virtual, usize::from),
+            of_real: self.real_jobs.map_or(parallel_runs.of_real, usize::from),
         };
         Plan {
             grading,
@@ -143,7 +143,7 @@ impl GradeArgs {
             clocks,
             runs,
             seeds,
-            widths,
+            parallel_runs,
             shows_seeds: self.show_seeds,
             framework_hash,
         }

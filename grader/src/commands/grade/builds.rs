@@ -121,33 +121,43 @@ impl<'a> Builder<'a> {
             let result = (!interrupted()).then(|| framework.build_what_compiles(&sources, task))?;
             Some((index, result, began.elapsed()))
         };
-        in_parallel(plan.widths.of_virtual, tasks.into_iter(), build, |(index, result, took)| {
-            let has_errors = !result.as_ref().is_ok_and(|built| built.left_out.is_empty());
-            if has_errors && !is_builder_checked {
-                is_builder_checked = true;
-                let task =
-                    BuildTask { home: &runner.scratch().join("reference"), runner, optimisation };
-                trouble =
-                    check_builder(framework, task, submissions[index].sources.as_deref()).err();
-            }
-            if trouble.is_some() {
-                return false;
-            }
-            let submission = &mut submissions[index];
-            submission.speed = speed;
-            submission.built(result, &plan.grading);
-            let name = &submission.report.submission;
-            let result = match submission.report.status {
-                status if status.is_of_runs() && submission.battery.is_none() => return true, // interrupted
-                status if status.is_of_runs() => format!("built in {:.1} s", took.as_secs_f64()),
-                status => status.name().to_owned(),
-            };
-            built_count += 1;
-            let left = began.elapsed() * (count - built_count) as u32 / built_count as u32;
-            let left = until("the tests begin", left);
-            remark!("{name:30} {result:17} {built_count} of {count}{left}");
-            true
-        })?;
+        in_parallel(
+            plan.parallel_runs.of_virtual,
+            tasks.into_iter(),
+            build,
+            |(index, result, took)| {
+                let has_errors = !result.as_ref().is_ok_and(|built| built.left_out.is_empty());
+                if has_errors && !is_builder_checked {
+                    is_builder_checked = true;
+                    let task = BuildTask {
+                        home: &runner.scratch().join("reference"),
+                        runner,
+                        optimisation,
+                    };
+                    trouble =
+                        check_builder(framework, task, submissions[index].sources.as_deref()).err();
+                }
+                if trouble.is_some() {
+                    return false;
+                }
+                let submission = &mut submissions[index];
+                submission.speed = speed;
+                submission.built(result, &plan.grading);
+                let name = &submission.report.submission;
+                let result = match submission.report.status {
+                    status if status.is_of_runs() && submission.battery.is_none() => return true, // interrupted
+                    status if status.is_of_runs() => {
+                        format!("built in {:.1} s", took.as_secs_f64())
+                    }
+                    status => status.name().to_owned(),
+                };
+                built_count += 1;
+                let left = began.elapsed() * (count - built_count) as u32 / built_count as u32;
+                let left = until("the tests begin", left);
+                remark!("{name:30} {result:17} {built_count} of {count}{left}");
+                true
+            },
+        )?;
         trouble.map_or(Ok(()), Err)
     }
 }

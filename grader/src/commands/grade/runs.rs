@@ -66,7 +66,7 @@ pub(super) fn make_runs_with(
     progress.end();
     submissions.iter_mut().for_each(|submission| submission.report.finish(interrupted()));
     ended?;
-    draw_pictures(submissions, &batteries, plan.widths.of(Clock::Virtual), runner)?;
+    draw_pictures(submissions, &batteries, plan.parallel_runs.of(Clock::Virtual), runner)?;
     if !interrupted() {
         submissions.iter().for_each(Submission::pictures_drawn);
     }
@@ -94,7 +94,7 @@ fn run_under(
             || !left_out.lock().contains(&(task.submission, task.run.clone()))
     };
     run_all(
-        plan.widths.of(clock),
+        plan.parallel_runs.of(clock),
         tasks(submissions, clock),
         is_needed,
         |task| runner.make(batteries[task.submission].as_deref()?, &task.run, task.purpose),

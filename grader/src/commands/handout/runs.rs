@@ -11,7 +11,7 @@ use crate::error::GradeError;
 use crate::lab::points::Grading;
 use crate::lab::{student_crates, test_crates, version};
 use crate::results::{self, Report};
-use crate::run::plan::{ClockChoice, Plan, default_widths};
+use crate::run::plan::{ClockChoice, Plan, default_parallel_runs};
 use crate::run::report::RunReport;
 use crate::run::runner::Runner;
 use crate::run::seeds::Seeds;
@@ -69,7 +69,7 @@ pub(super) fn run_tests(
         clocks,
         runs: Some(NonZeroU32::MIN),
         seeds: Seeds::Counted(1),
-        widths: default_widths(),
+        parallel_runs: default_parallel_runs(),
         shows_seeds: false,
         framework_hash: version::framework_hash(folder),
     };

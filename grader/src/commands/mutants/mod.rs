@@ -26,7 +26,7 @@ use crate::exit_code;
 use crate::lab::points::Grading;
 use crate::lab::{optional, own_scenarios};
 use crate::reports::files;
-use crate::run::plan::default_widths;
+use crate::run::plan::default_parallel_runs;
 use crate::run::pool::in_parallel;
 use crate::run::runner::Runner;
 use crate::run::selection::with_named_parts;
@@ -81,7 +81,7 @@ pub(crate) fn run(options: &MutantsArgs) -> Result<u8, GradeError> {
         copies,
         runner: &runner,
     };
-    let width = options.jobs.map_or(default_widths().of_virtual, usize::from);
+    let width = options.jobs.map_or(default_parallel_runs().of_virtual, usize::from);
     if options.witnesses {
         return witnesses::check(&bench, &candidates, width);
     }

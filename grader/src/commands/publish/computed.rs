@@ -111,7 +111,7 @@ impl Draft<'_> {
 
     /// Records that the platform has computed `cell`. Returns a message with both interpretations,
     /// computed and entered by hand, if they give different grades.
-    pub(super) fn accept(
+    pub(super) fn record_computed(
         &mut self,
         target: Target<'_>,
         report: &Report,

@@ -42,13 +42,13 @@ impl Draft<'_> {
                 self.overwrite(target, report, id, &cell);
             } else if let Some(computed) = self.computed(target, report, id, &cell) {
                 // The platform may have computed the cell, for example by rounding, so it is not
-                // adopted. `readings` tells the instructor that it may also have been typed.
-                let readings = self.accept(target, report, id, &cell, &computed);
+                // adopted. `ambiguity` tells the instructor that it may also have been typed.
+                let ambiguity = self.record_computed(target, report, id, &cell, &computed);
                 if (is_named || self.books.is_export_new) && !not_assigned.contains(id) {
-                    unclear.extend(readings);
+                    unclear.extend(ambiguity);
                 }
             } else if self.is_edit(target, report, id, &cell) {
-                conflicts.extend(self.take(target, report, id, &cell).err());
+                conflicts.extend(self.adopt_cell(target, report, id, &cell).err());
             }
         }
         if self.lines[line_count..].iter().any(|line| line.starts_with("stays")) {
@@ -127,7 +127,7 @@ impl Draft<'_> {
 
     /// Adopts a cell that was entered by hand as a decision. Returns a message with both values if
     /// it conflicts with a decided grade that no earlier export has shown.
-    fn take(
+    fn adopt_cell(
         &mut self,
         target: Target<'_>,
         report: &Report,

@@ -18,18 +18,18 @@ pub(crate) struct CommitIndex {
     /// The AppendEntries that the server is handling now. It may still accept or refuse them.
     handling: Vec<Heartbeat>,
     /// The highest commit index in messages of leaders whose term was not over.
-    pub(crate) named: u64,
+    pub(crate) received_max: u64,
     /// The highest commit index in messages with entries, including those of deposed leaders.
-    pub(crate) named_with_entries: u64,
+    pub(crate) received_with_entries_max: u64,
     /// The commit index in the last message of a leader.
     latest: Option<u64>,
     /// The commit indexes of messages that arrived when the server already knew a higher one.
     lower: BTreeSet<u64>,
     /// The highest commit index in messages that the server must refuse, because their term is
     /// over.
-    pub(crate) named_too_late: u64,
+    pub(crate) received_stale_max: u64,
     /// Whether the server has crashed, and has not heard from a leader since.
-    pub(crate) is_alone: bool,
+    pub(crate) has_no_leader_since_restart: bool,
 }
 
 /// The fields of an AppendEntries that can raise a commit index. Despite the name, the request may
@@ -54,7 +54,7 @@ impl CommitIndex {
         self.term = self.term.min(term_min);
         self.latest = None;
         self.lower.clear();
-        self.is_alone = 0 < self.known;
+        self.has_no_leader_since_restart = 0 < self.known;
     }
 
     /// The highest commit index that the server can have now.
@@ -83,15 +83,17 @@ impl CommitIndex {
     pub(super) fn hear(&mut self, heartbeat: Heartbeat, shown_term: u64) {
         self.latest = Some(heartbeat.leader_commit);
         let is_over = heartbeat.term < shown_term;
-        let named = if is_over { &mut self.named_too_late } else { &mut self.named };
-        *named = heartbeat.leader_commit.max(*named);
+        let received_max =
+            if is_over { &mut self.received_stale_max } else { &mut self.received_max };
+        *received_max = heartbeat.leader_commit.max(*received_max);
         if heartbeat.has_entries {
-            self.named_with_entries = heartbeat.leader_commit.max(self.named_with_entries);
+            self.received_with_entries_max =
+                heartbeat.leader_commit.max(self.received_with_entries_max);
         }
         if heartbeat.leader_commit < self.known {
             self.lower.insert(heartbeat.leader_commit);
         }
-        self.is_alone = false;
+        self.has_no_leader_since_restart = false;
         self.handling.push(heartbeat);
     }
 

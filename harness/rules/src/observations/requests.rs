@@ -183,7 +183,7 @@ impl Observations {
         match &call.content {
             Content::PreVote => {}
             &Content::Other { index_max } => {
-                known.commit.is_alone = false;
+                known.commit.has_no_leader_since_restart = false;
                 self.learn_commit_index(server, index_max);
             }
             Content::Vote { .. } => self.elections.ask(call.term, server, call.from, saves),
@@ -221,7 +221,7 @@ impl Observations {
                 known.log_end.hear(call.term, last.index, None, self.at);
                 known.commit.raise(last.index);
                 self.occasions.notice(Occasion::SnapshotArrives, server);
-                known.snapshots_sent.insert(last.index);
+                known.snapshots_received.insert(last.index);
                 if is_first && !may_hold {
                     call.arrival.saves = Some(known.saved);
                 }

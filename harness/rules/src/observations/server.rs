@@ -38,7 +38,7 @@ pub(crate) struct Server {
     pub(crate) own_snapshots: BTreeSet<u64>,
     /// The last indexes of the snapshots that leaders have sent to this server, and that have
     /// arrived.
-    pub(crate) snapshots_sent: BTreeSet<u64>,
+    pub(crate) snapshots_received: BTreeSet<u64>,
     /// The last term in which the server started an election after a crash, although it had been in
     /// that term before. Such a server has forgotten its term.
     pub(crate) stood_again: Option<u64>,
@@ -123,7 +123,7 @@ impl Server {
 
     /// The highest last index of all snapshots that leaders have sent to this server.
     pub(crate) fn snapshot_sent_max(&self) -> u64 {
-        self.snapshots_sent.last().copied().unwrap_or_default()
+        self.snapshots_received.last().copied().unwrap_or_default()
     }
 }
 
