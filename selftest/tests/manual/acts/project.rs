@@ -37,6 +37,7 @@ fn follow_the_readme(act: &Act, course: &Shell) {
         .run(&*test)
         .succeeds_cleanly()
         .has_run(all.iter().copied().chain(["my::leader_comes_back"]));
+    course.run(&*act.quote(README, "./grade.sh 2A")).succeeds_cleanly().gives(points_of("2A"));
     course.run(&*act.quote(README, "./grade.sh")).succeeds_cleanly().gives(points_of_tests(&all));
 
     course
@@ -53,7 +54,7 @@ fn follow_the_readme(act: &Act, course: &Shell) {
     // The term has the page on its usual port.
     drop(course.start(&act.quote(README, "./grade.sh cluster").and("--http 0"), "page    http://"));
     course.run(&*act.quote(README, "./grade.sh handout")).succeeds_cleanly();
-    course.has("../lab/docs/lab1.md");
+    course.has("../lab/docs/student-guide.md");
 
     course.run("mkdir submissions && tar czf submissions/ann.tar.gz kvsrv/src").succeeds();
     course.run(&*act.quote(README, "./grade.sh submissions/")).exits_with(1);
