@@ -44,7 +44,8 @@ pub(super) struct View {
     is_cut_off: bool,
     /// The servers on the other sides of a partition.
     apart: Vec<usize>,
-    exit_reason: Option<String>,
+    /// Why the server has exited, if it did so by itself.
+    last_words: Option<String>,
     pub(super) status: Option<Status>,
     /// The server's internals. For a server that is down, the last ones that it reported.
     inside: Option<Inside>,
@@ -199,7 +200,7 @@ impl Cluster {
                 process: process.id(),
                 is_cut_off: process.is_cut_off,
                 apart: process.apart().to_vec(),
-                exit_reason,
+                last_words: exit_reason,
                 status,
                 inside: process.inside.clone(),
             }

@@ -33,6 +33,22 @@ fn the_reference_passes_the_check() {
 }
 
 #[test]
+fn each_server_has_the_fields_that_the_page_reads() {
+    let types = include_str!("../../page/types.d.ts");
+    let (_, interface) = types.split_once("interface Server {").expect("the page's type");
+    let lines = interface.lines().take_while(|line| *line != "}");
+    let mut declared =
+        Vec::from_iter(lines.filter_map(|line| Some(line.split_once(':')?.0.trim())));
+    declared.sort_unstable();
+
+    let (cluster, _temporary) = start();
+    let servers = servers(&cluster);
+    let mut sent = Vec::from_iter(servers[0].as_object().expect("a server").keys());
+    sent.sort_unstable();
+    assert_eq!(sent, declared, "`/servers` on the left, page/types.d.ts on the right");
+}
+
+#[test]
 fn only_a_post_of_the_own_page_kills_a_server() {
     let (cluster, _temporary) = start();
     for (line, headers, status) in [
