@@ -39,7 +39,7 @@ impl Client {
     /// Creates a client with `constructor`. The first number in `arguments` must be that of the
     /// client's first handle.
     pub(super) fn new(constructor: Call, arguments: impl FnOnce(&Process) -> Values) -> Self {
-        // A clerk that a server makes runs in that server's process, so that both crash together.
+        // A server's own clerk runs in that server's process, so that both crash together.
         let process = Process::of_caller().unwrap_or_else(process_of_clients);
         let arguments = arguments(&process);
         // Some clerks take the current microsecond as their ID, so the delay differs between

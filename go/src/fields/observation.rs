@@ -25,7 +25,7 @@ pub(crate) struct ServerState {
     pub(crate) is_isolated: bool,
 }
 
-/// A recorded RPC. Of equal requests between two servers, only the first is a sample.
+/// A recorded RPC. If two servers repeat a request, only the first one is a sample.
 #[derive(Clone, Default)]
 pub(crate) struct Sample {
     pub(crate) method: &'static str,

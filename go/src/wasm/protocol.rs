@@ -149,7 +149,7 @@ pub(crate) struct Step {
     pub(crate) notifications: Vec<Notification>,
     /// The moment of the run at which the next timer is due.
     pub(crate) next_timer: Option<u64>,
-    /// The guest's output to any file in this step. Of a long output, only the end is kept.
+    /// The guest's output to any file in this step. Only the end of a long output is kept.
     pub(crate) printed: Vec<u8>,
     /// Why the program has ended, if it has.
     pub(crate) end: Option<wasmtime::Error>,

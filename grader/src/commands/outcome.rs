@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use crate::reports::changes::Reasons;
 use crate::results::{Decisions, Report, Subject};
 
-/// What a command has changed, and the flags that affect how `publish` records it.
+/// The changes that a command has made, and the flags that affect how `publish` records it.
 #[derive(Default)]
 pub(crate) struct Outcome {
     /// The reports that the command has in memory, so that `publish` need not read their logs.

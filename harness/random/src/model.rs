@@ -38,7 +38,7 @@ pub(crate) struct Model {
     held_at_restart: Option<EntryId>,
 }
 
-/// What a server has replied since its last restart. If it contradicts these replies, the restart
+/// A server's replies since its last restart. If it contradicts these replies, the restart
 /// is not to blame.
 #[derive(Default)]
 struct Answers {

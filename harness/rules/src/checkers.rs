@@ -321,7 +321,7 @@ type OnChange = dyn Fn(SaveChange, &[u8], &[u8]) + Send + Sync;
 struct Saves {
     checkers: Checkers,
     server: usize,
-    /// What the current save has changed. `changed` stores it here, until `saved` brings the bytes.
+    /// The changes of the current save. `changed` stores them here, until `saved` brings the bytes.
     change: Mutex<Option<SaveChange>>,
     on_change: Box<OnChange>,
 }

@@ -29,7 +29,7 @@ pub enum Policy {
     BlockingOnly,
 }
 
-/// What happens if a thread waits while it holds a lock (rule L4).
+/// The reaction to a thread that waits while it holds a lock (rule L4).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum LockWatch {
     /// The run goes on, with one finding for each pair of a line that locks and a line that waits.
@@ -89,7 +89,7 @@ pub struct RunConfig {
     pub seed: u64,
     /// Which thread runs next.
     pub policy: Policy,
-    /// What happens if a thread waits while it holds a lock.
+    /// The reaction to a thread that waits while it holds a lock.
     pub lock_watch: LockWatch,
     /// The limits at which the run is stopped.
     pub limits: Limits,

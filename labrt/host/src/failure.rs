@@ -23,7 +23,7 @@ pub struct Failure {
     pub machine: Option<String>,
     /// When, since the start of the run.
     pub at: Duration,
-    /// What happened: a panic's message, the threads of a deadlock, or a limit and the value that
+    /// The details: a panic's message, the threads of a deadlock, or a limit and the value that
     /// reached it.
     pub message: String,
     /// Every live thread at that moment, with the locks that it held and its wait. Empty if that is

@@ -1,4 +1,4 @@
-//! Compares the stable items of the lab with those of the last release (`docs/stability.md`).
+//! Compares the stable items of the lab with those of the last release (`CONTRIBUTING.md`).
 //!
 //! `rustdoc` reads the JSON of each crate, and `exports` finds the public paths. `listing` then gives each
 //! stable item a line, with a signature from `printer`. `rules` says which differences are breaks.

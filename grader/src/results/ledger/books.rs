@@ -1,4 +1,4 @@
-//! What a results folder remembers about the learning platform's gradebook.
+//! A results folder's records about the learning platform's gradebook.
 //!
 //! An *export* is a table that the instructor downloads from the platform. An *offer* is a grade
 //! that the grader has written to a gradebook file, which the instructor may have imported.

@@ -9,7 +9,7 @@ const FILLED_BY_TOOLS: [&str; 2] = ["target", ".git"];
 /// called `._x`.
 const LITTER: [&str; 4] = ["__MACOSX", ".DS_Store", "Thumbs.db", "desktop.ini"];
 
-/// What an entry of a submission is to the grader, judging by its name.
+/// The kind of a submission's entry, judging by its name.
 #[derive(Debug, PartialEq, Eq)]
 pub(super) enum Place {
     /// A file in the `src` of a student's crate. `root` is the folder around the crate.

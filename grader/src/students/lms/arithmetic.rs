@@ -16,7 +16,7 @@ pub(crate) struct Arithmetic {
     pub(crate) above_maximum: AboveMaximum,
 }
 
-/// What the platform does with an imported grade that exceeds the column's maximum.
+/// The platform's handling of an imported grade that exceeds the column's maximum.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum AboveMaximum {
     Kept,

@@ -153,7 +153,7 @@ pub(super) fn trigger_of(action: &ServerAction, trace: &Trace) -> Option<Trigger
     }
 }
 
-/// What a server has seen so far. A request that brings nothing new does not count as a write.
+/// The state that a server has seen so far. A request that brings nothing new does not count as a write.
 #[derive(Default)]
 struct Seen {
     term: Option<u64>,

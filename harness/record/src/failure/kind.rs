@@ -76,7 +76,7 @@ pub enum FaultKind {
     Duplicate,
 }
 
-/// What went wrong in a failure. Two failures with the same identity have failed in the same way.
+/// The identity of a failure. Two failures with the same identity have failed in the same way.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Identity<'a> {
     Kind(&'a FailureKind),

@@ -6,7 +6,7 @@ use std::fmt;
 
 use lab_messages::{Reply, Rpc};
 
-/// What one incarnation of a server was last seen to do.
+/// The last observed action of one incarnation of a server.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct LastSeen {
     /// The server's highest term, and an action in that term. The action is a phrase that "term N"

@@ -34,7 +34,7 @@ pub enum WaitEnd {
     Timeout(Place, Duration),
 }
 
-/// What the journal shows about one thread.
+/// The state of one thread, as the journal shows it.
 pub struct Thread {
     /// Its name, as in reports.
     pub name: String,
@@ -100,7 +100,7 @@ pub struct Threads {
     pub(crate) arriving: Option<(usize, &'static str)>,
 }
 
-/// What a journal entry reveals about a call: its handler thread, or the line at which its caller
+/// A fact about a call from a journal entry: its handler thread, or the line at which its caller
 /// resumed.
 pub(crate) enum News {
     Handler(usize, u64),

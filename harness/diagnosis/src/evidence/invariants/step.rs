@@ -57,7 +57,7 @@ pub(super) enum Origin {
     Restart,
 }
 
-/// What a violation can damage.
+/// The part of the protocol that a violation can damage.
 #[derive(Clone)]
 pub(super) enum Damage {
     /// The elections of these terms.
