@@ -37,7 +37,7 @@ pub fn run_rafts(lab: &Lab) {
 
 /// Runs one trial of a cluster of Rafts, of the given kind.
 pub fn run_rafts_as(lab: &Lab, trial: Trial) {
-    RaftSubject::draw(lab, trial).run(lab, trial, &mut |_, _, _| {});
+    RaftSubject::draw(lab, trial).play(lab, trial, &mut |_, _, _| {});
 }
 
 /// A cluster with drawn sizes and rates. Lab 5 adds its own calls and phases to it.
@@ -88,8 +88,8 @@ impl RaftSubject {
         Self { cluster, snapshots, lag, stop: Flag::default(), large_count: 0, given_count: 0 }
     }
 
-    /// Runs one trial of this kind.
-    pub fn run(&mut self, lab: &Lab, trial: Trial, interlude: Interlude<'_, Self>) {
+    /// Runs one trial of this kind. The released tests of lab 5 call it by this name.
+    pub fn play(&mut self, lab: &Lab, trial: Trial, interlude: Interlude<'_, Self>) {
         trial.size(lab, &SIZE);
         trial.run_with(lab, self, interlude);
     }

@@ -23,7 +23,7 @@ pub(crate) fn transfers_and_reads(lab: &Lab) {
     check_reads_finish(world.cluster(), world.patience());
     let mut readers = None;
     let mut transfers = None;
-    world.run(lab, trial, &mut |boundary, world, random| {
+    world.play(lab, trial, &mut |boundary, world, random| {
         let cluster = world.cluster();
         // Each step has its own random numbers, so it keeps its choices when others are left out.
         let mut step = || {
