@@ -33,7 +33,7 @@ pub(crate) fn write(bytes: &mut Vec<u8>, name: &str, before: Option<&str>) {
 #[inline]
 pub(crate) fn read<'a>(rest: &mut &'a [u8], before: Option<&'a str>) -> Option<&'a str> {
     let (length, after) = match **rest {
-        [SAME_TYPE, ref after @ ..] => {
+        [SAME_TYPE, ref after @ ..] if before.is_some() => {
             *rest = after;
             return before;
         }

@@ -98,6 +98,21 @@ fn a_wrong_length_allocates_nothing() {
     }
 }
 
+#[test]
+fn the_tag_for_a_repeated_type_is_damage_before_the_first_value() {
+    let mut encoder = labgob::Encoder::new();
+    encoder.encode(&1_u64).expect("a number");
+    encoder.encode(&2_u64).expect("a number");
+    let bytes = encoder.finish();
+    let mut decoder = Decoder::new(&bytes);
+    assert_eq!(decoder.decode::<u64>().ok(), Some(1));
+    let second = &bytes[decoder.position()..];
+    assert_eq!(decoder.decode::<u64>().ok(), Some(2));
+
+    let error = Decoder::new(second).decode::<u64>().expect_err("the first value is cut off");
+    assert!(error.to_string().ends_with("a value begins with 0xc1"), "{error}");
+}
+
 /// Uses the smallest stack that a thread of the lab has.
 #[test]
 fn nesting_does_not_overflow_the_stack() {
