@@ -149,8 +149,7 @@ func (f *serverFields) ownerOf(path ast.Expr) (fieldOwner, bool) {
 }
 
 // constants returns the named values of enum-like fields, such as Raft's role. A field counts if
-// the solution assigns it, or compares it with, two or more different integer constants. Only the
-// first pair of a parallel assignment is examined.
+// the solution assigns it, or compares it with, two or more different integer constants.
 func (f *serverFields) constants() []state.Constant {
 	var all []state.Constant
 	add := func(field, value ast.Expr) {
@@ -162,7 +161,9 @@ func (f *serverFields) constants() []state.Constant {
 		for _, file := range p.ownFiles() {
 			for _, assignment := range source.All[*ast.AssignStmt](file.Syntax) {
 				if assignment.Tok == token.ASSIGN && len(assignment.Lhs) == len(assignment.Rhs) {
-					add(assignment.Lhs[0], assignment.Rhs[0])
+					for i, field := range assignment.Lhs {
+						add(field, assignment.Rhs[i])
+					}
 				}
 			}
 			for _, comparison := range source.All[*ast.BinaryExpr](file.Syntax) {

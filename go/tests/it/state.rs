@@ -35,6 +35,15 @@ fn a_role_has_the_name_of_its_constant() {
 }
 
 #[test]
+fn a_constant_is_also_found_in_a_parallel_assignment() {
+    Solution::correct()
+        .edit("\trf.role = follower", "\trf.votedFor, rf.role = rf.votedFor, follower")
+        .edit("rf.isMajority(votes)", "votes > 0")
+        .run("2A::re_election")
+        .says("follower -> leader");
+}
+
+#[test]
 fn a_stuck_call_begins_with_the_line_where_it_waits() {
     let wait = "<-make(chan int)";
     let solution =
