@@ -8,8 +8,8 @@ use super::{checkout, handout, large_store, search, serve, state};
 use crate::figures::Figures;
 use crate::steps;
 
-/// The commit that benchmarks compare with by default: release 0.7.0.
-const BASELINE: &str = "85c780ff";
+/// The commit that benchmarks compare with by default: the last release.
+const BASELINE: &str = "ed4e2769";
 
 type Step = steps::Step<fn(&mut Bench<'_>) -> Result<()>>;
 
@@ -20,6 +20,7 @@ const STEPS: &[Step] = &[
     Step::new("handout::grade-2a", "grade one submission, 2A", handout::grade_2a),
     Step::new("handout::grade-all", "grade one submission, 2A to 3R", handout::grade_all),
     Step::new("handout::failure", "failing runs, with trails and pictures", handout::failure),
+    Step::new("handout::stress", "a stress run of 2A to 2D", handout::stress),
     Step::new("handout::run-2", "2A to 2D in a release build", handout::run_2),
     Step::new("handout::run-3", "3A and 3B in a release build", handout::run_3),
     Step::new("search::cost", "the randomized tests of a grading", search::cost),

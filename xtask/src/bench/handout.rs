@@ -109,6 +109,18 @@ pub(super) fn grade_all(bench: &mut Bench<'_>) -> Result<()> {
     })
 }
 
+pub(super) fn stress(bench: &mut Bench<'_>) -> Result<()> {
+    compare(bench, "`./grade.sh stress 2A 2B 2C 2D --runs 20`", 3, |lab| {
+        let stress = |runs: u32| {
+            lab.remove_path("../results")?;
+            let flags = format!("--runs {runs} --out ../results");
+            cpu_seconds(lab, &format!("./grade.sh stress 2A 2B 2C 2D {flags}"))
+        };
+        stress(1)?; // warm-up, which builds the grader and the battery
+        stress(20)
+    })
+}
+
 pub(super) fn run_2(bench: &mut Bench<'_>) -> Result<()> {
     run_parts(bench, "2A 2B 2C 2D", 10)
 }
