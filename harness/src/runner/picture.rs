@@ -12,6 +12,7 @@ use labrt_host::{Clock, RunConfig};
 
 use super::folders::Folders;
 use super::repetition;
+use super::replay::STEPS_WITH_STATE_MAX;
 use super::trial::{Runner, TestRun, Trial};
 use crate::test::{Battery, Test};
 
@@ -22,6 +23,13 @@ const READABLE: usize = 400;
 pub(super) fn write(runner: &Runner<'_>, failed: &TestRun) -> String {
     if runner.config.clock == Clock::Real {
         return "none: a run under the real clock cannot be repeated".to_owned();
+    }
+    // Such a picture has no state, and takes several times as long as the run itself.
+    if STEPS_WITH_STATE_MAX < failed.steps {
+        return format!(
+            "none: the run is too long, with {} steps; `./grade.sh replay {} --seed {}` draws it",
+            failed.steps, runner.test.name, runner.config.seed
+        );
     }
     let Some(mut picture) = record(runner, failed) else {
         let cause = repetition::likely_cause();
@@ -102,6 +110,7 @@ fn record_again(runner: &Runner<'_>, run: &TestRun) -> (TestRun, Picture) {
 /// The limits for the search for a shorter failure.
 const CPU_MAX: Duration = Duration::from_millis(250);
 const SEEDS_MAX: u64 = 40;
+const STEPS_MAX: u64 = 300_000;
 
 /// Tries the next few seeds, and returns the shortest run that fails like `failed` in less than
 /// half as many steps.
@@ -115,10 +124,13 @@ fn find_shorter(runner: &Runner<'_>, failed: &TestRun) -> Option<TestRun> {
             break;
         }
         let before = cpu_time();
-        let run =
-            runner.run_extra_trial(Trial { on_minor: failed.trial.on_minor, ..Trial::of(seed) });
+        let steps_max = best.as_ref().map_or(STEPS_MAX.min(failed.steps / 2), |best| best.steps);
+        // A longer trial is of no use, so it ends at that limit.
+        let mut config = runner.config.clone();
+        config.limits.steps = steps_max;
+        let trial = Trial { on_minor: failed.trial.on_minor, ..Trial::of(seed) };
+        let run = Runner { config: &config, ..*runner }.run_extra_trial(trial);
         longest = longest.max(spent(before));
-        let steps_max = best.as_ref().map_or(failed.steps / 2, |best| best.steps);
         if run.fails_like(failed) && run.steps < steps_max {
             best = Some(run);
         }

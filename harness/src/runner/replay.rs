@@ -15,7 +15,7 @@ use super::trial::{Runner, TestRun, Trial};
 const STEPS_MAX: u64 = 10_000_000;
 /// A longer run is replayed without the servers' state: even the list of its critical sections
 /// could need 100 MB.
-const STEPS_WITH_STATE_MAX: u64 = 3_000_000;
+pub(super) const STEPS_WITH_STATE_MAX: u64 = 3_000_000;
 
 /// Ends a recorder even after a panic, so that it stops capturing the output of this process.
 struct EndOnDrop<'a>(&'a Recorder);

@@ -1,4 +1,4 @@
-//! The battery's warning about a loop that polls without a sleep.
+//! The battery's output about a loop that polls without a sleep.
 
 use std::process::ExitCode;
 use std::sync::Arc;
@@ -14,24 +14,34 @@ use crate::idle::{Behaviour, submission};
 
 /// Runs the battery with the submission of this name, if this file has it.
 pub(crate) fn battery_of(submission_name: &str) -> Option<ExitCode> {
-    (submission_name == "polls").then(|| lab_tests::main(submission::<Polls>()))
+    match submission_name {
+        "polls" => Some(lab_tests::main(submission::<Polls<2_500_000>>())),
+        "polls longer" => Some(lab_tests::main(submission::<Polls<3_500_000>>())),
+        _ => None,
+    }
 }
 
 pub(crate) fn trials() -> Vec<Trial> {
-    vec![Trial::test("only_a_busy_loop_gets_a_warning", || {
-        only_a_busy_loop_gets_a_warning();
-        Ok(())
-    })]
+    vec![
+        Trial::test("only_a_busy_loop_gets_a_warning", || {
+            only_a_busy_loop_gets_a_warning();
+            Ok(())
+        }),
+        Trial::test("only_a_very_long_run_gets_no_picture", || {
+            only_a_very_long_run_gets_no_picture();
+            Ok(())
+        }),
+    ]
 }
 
-struct Polls;
+struct Polls<const COUNT: u32>;
 
 const LINE_OF_LOOP: u32 = line!() + 5;
 
-impl Behaviour for Polls {
+impl<const COUNT: u32> Behaviour for Polls<COUNT> {
     fn make(_: Vec<ClientEnd>, me: usize, _: Arc<Persister>, _: Sender<ApplyMsg>) -> Self {
         if me == 0 {
-            thread::spawn(|| (0..2_500_000).for_each(|_| thread::yield_now()));
+            thread::spawn(|| (0..COUNT).for_each(|_| thread::yield_now()));
         }
         Self
     }
@@ -47,4 +57,12 @@ fn only_a_busy_loop_gets_a_warning() {
     assert_eq!(text.matches("warning: 2A::initial_election is slow: ").count(), 1, "{text}");
     assert!(text.contains(&format!("is at {}:{LINE_OF_LOOP}:", file!())), "{text}");
     assert!(!warnings("reference").contains("is slow"));
+}
+
+fn only_a_very_long_run_gets_no_picture() {
+    let run = |submission| battery(submission, &["2A::initial_election", "--seed", "1"]).run();
+    run("polls").says("2A-initial_election.html").is_silent_about("picture none");
+    run("polls longer")
+        .says("picture none: the run is too long")
+        .says("`./grade.sh replay 2A::initial_election --seed 1` draws it");
 }

@@ -186,7 +186,7 @@ impl Battery {
         self
     }
 
-    fn run(mut self) -> ProcessOutput {
+    pub(crate) fn run(mut self) -> ProcessOutput {
         self.0.output().expect("this binary can be run").into()
     }
 }
@@ -200,13 +200,13 @@ impl From<Output> for ProcessOutput {
 
 impl ProcessOutput {
     #[track_caller]
-    fn says(&self, what: &str) -> &Self {
+    pub(crate) fn says(&self, what: &str) -> &Self {
         assert!(self.out.contains(what), "it says `{what}`:\n{}\n{}", self.out, self.err);
         self
     }
 
     #[track_caller]
-    fn is_silent_about(&self, what: &str) -> &Self {
+    pub(crate) fn is_silent_about(&self, what: &str) -> &Self {
         assert!(!self.out.contains(what), "it does not say `{what}`:\n{}", self.out);
         self
     }
