@@ -4,6 +4,9 @@ use crate::{Change, Event, Kind, Picture};
 
 /// The picture keeps this many of the last events.
 const RECENT: usize = 4_000;
+/// The picture keeps this many of the last events that are not quiet. In a flood of messages, all
+/// recent events may be quiet.
+const RECENT_STEPS: usize = 100;
 /// The picture keeps this many of the last printed lines. Prints have their own limit, because they
 /// may outnumber all other events.
 const RECENT_PRINTS: usize = 1_000;
@@ -32,14 +35,16 @@ impl Picture {
     fn keep(&mut self, recent_max: usize) {
         let events_max = 2 * recent_max;
         let count = self.events.len();
-        let last = |is_print: bool, most: usize| {
+        let last = |is_counted: fn(Kind) -> bool, most: usize| {
             let places = self.events.iter().enumerate().rev();
-            let mut alike = places.filter(|(_, event)| (event.kind == Kind::Print) == is_print);
+            let mut alike = places.filter(|(_, event)| is_counted(event.kind));
             alike.nth(most).map_or(0, |(place, _)| place)
         };
         let prints_max = RECENT_PRINTS.min(recent_max);
-        let recent = last(false, recent_max - 1);
-        let recent_prints = last(true, prints_max - 1);
+        let steps_max = RECENT_STEPS.min(recent_max);
+        let recent = last(|kind| kind != Kind::Print, recent_max - 1);
+        let recent_prints = last(|kind| kind == Kind::Print, prints_max - 1);
+        let recent_steps = last(|kind| kind == Kind::Step, steps_max - 1);
         let turns = |event: &Event| {
             let Change { role, term, standing, .. } = &event.now;
             event.kind != Kind::Quiet && (role.is_some() || term.is_some() || standing.is_some())
@@ -54,6 +59,7 @@ impl Picture {
             .enumerate()
             .map(|(at, event)| match event.kind {
                 Kind::Print => recent_prints <= at && recent <= at,
+                Kind::Step if recent_steps <= at => true,
                 _ => recent <= at || turns(event),
             })
             .collect();

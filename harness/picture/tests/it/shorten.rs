@@ -1,6 +1,6 @@
 //! The picture of a long run keeps the end, and the events that decided it.
 
-use lab_picture::{Change, Event, Picture, Role};
+use lab_picture::{Change, Event, Kind, Picture, Role};
 
 fn event(at: u64, text: &str, now: Change) -> Event {
     Event { at, words: text.to_owned(), now, ..Event::default() }
@@ -35,4 +35,17 @@ fn old_events_are_removed_and_their_changes_stay() {
     // `shorten` drops an `until` that is not later than the event itself.
     assert_eq!(picture.events[1].now.until, None, "this event is a single moment");
     assert_eq!(picture.events.len() + picture.left_out, 10_004);
+}
+
+#[test]
+fn a_flood_of_quiet_events_leaves_the_last_steps() {
+    let of_kind = |at, kind| Event { kind, ..event(at, &at.to_string(), Change::default()) };
+    let steps = (0..500).map(|at| of_kind(at, Kind::Step));
+    let flood = (500..10_000).map(|at| of_kind(at, Kind::Quiet));
+    let events = steps.chain(flood).collect();
+    let mut picture = Picture { servers: 1, events, ..Picture::default() };
+    picture.shorten();
+
+    let steps = picture.events.iter().filter(|event| event.kind == Kind::Step);
+    assert_eq!(Vec::from_iter(steps.map(|event| event.at)), Vec::from_iter(400..500));
 }
