@@ -56,7 +56,7 @@ function draw(name, attributes, parent) {
 // The failure.
 
 function drawFailure() {
-  const {test = "", outcome = "", symptom = "", broken, hint, replay = "", facts: all = [], trail = [], guesses = []} = picture.report ?? {};
+  const {test = "", outcome = "", symptom = "", broken, hint, replay = "", facts: all = [], trail = [], guesses = [], earlier = [], origin} = picture.report ?? {};
   // Threads and operations are drawn below.
   const facts = all.slice(0, picture.shards ? 2 : picture.history ? 4 : picture.threads ? 2 : 5);
   const verdict = outcome.replace("_", " ").toUpperCase();
@@ -67,6 +67,7 @@ function drawFailure() {
   document.getElementById("failure").append(
     make("h1", {}, `${test} `, make("b", {}, verdict), ` ${symptom}${broken ? ` (rule ${broken.id})` : ""}`),
     make("ul", {class: "facts"}, ...facts.map(fact => make("li", {}, ...linked(fact)))),
+    ...earlier.map(violation => drawEarlier(violation, origin)),
     ...(trail.length ? [drawTrail(trail, whole.code ?? [], linked)] : []),
     ...all.filter(fact => fact.source).slice(0, 1).map(fact => drawSource(whole.code ?? [], fact.source, false)),
     ...guesses.slice(0, 1).filter(guess => guess.reason).map(guess => make("p", {}, make("b", {}, `look at ${guess.id} `), `because ${guess.reason}`)),

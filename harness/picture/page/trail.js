@@ -5,6 +5,7 @@
 /** @typedef {{place: string, function?: string, first: number, lines: string[], marked?: number[]}} Excerpt */
 /** @typedef {{name: string, before: string, after: string, source?: string}} FieldChange */
 /** @typedef {{words: string, source?: string, changes?: FieldChange[]}} TrailFact */
+/** @typedef {{symptom: string, rule?: string, facts?: TrailFact[]}} EarlierViolation */
 /** @typedef {{lane: number, at?: number, kind?: string, now?: {watched?: Record<string, string>}}} Watching */
 
 /**
@@ -49,6 +50,20 @@ function drawChanges(changes, code) {
 function drawTrail(trail, code, linked) {
   const item = (/** @type {TrailFact} */ fact) => make("li", {}, ...linked(fact), " ", fact.source ? drawSource(code, fact.source, false) : "", drawChanges(fact.changes ?? [], code));
   return make("ol", {class: "trail", "aria-label": "the events that led to the failure"}, ...trail.map(item));
+}
+
+/**
+ * Draws a violation that came before the failure, with the label that it has in the text. The reason
+ * for a guess may refer to its facts.
+ * @param {EarlierViolation} violation
+ * @param {string | undefined} origin The symptom of the violation that has led to the failure.
+ * @returns {HTMLElement | string}
+ */
+function drawEarlier({symptom, rule, facts = []}, origin) {
+  const label = make("b", {}, symptom === origin ? "earlier " : "other ");
+  const title = make("summary", {}, label, symptom, rule ? ` (rule ${rule})` : "");
+  const list = make("ul", {class: "facts"}, ...facts.map(fact => make("li", {}, fact.words)));
+  return facts.length ? make("details", {}, title, list) : "";
 }
 
 /**
@@ -103,4 +118,4 @@ function openingOf(events, failure, trail) {
   return events.findLast(event => trail.includes(event)) ?? failure;
 }
 
-if (typeof module !== "undefined") module.exports = {drawSource, drawTrail, watchedAt, drawWatched, openingOf};
+if (typeof module !== "undefined") module.exports = {drawSource, drawTrail, drawEarlier, watchedAt, drawWatched, openingOf};

@@ -43,6 +43,7 @@ async function* checkEvidence(page) {
   const parts = await page.evaluate(() => [
     { name: "threads in the graph", selector: ".threads li", expected: picture.threads?.length },
     { name: "operations that fit nowhere", selector: ".history .nowhere", expected: picture.history ? 1 : 0 },
+    { name: "earlier violations", selector: "#failure > details:not(.source)", expected: picture.report?.earlier?.filter(it => it.facts?.length).length },
     { name: "groups that can be opened", selector: ".opens", expected: picture.columns?.length },
     { name: "steps of the shard's path", selector: ".shards li", expected: picture.shards?.path?.steps.length },
   ]);

@@ -9,6 +9,7 @@ declare const picture: {
   events: PictureEvent[];
   threads?: unknown[];
   history?: unknown;
+  report?: { earlier?: { facts?: unknown[] }[] };
   columns?: unknown[];
   shards?: { path?: { steps: unknown[] } };
   is_without_raft?: boolean;
