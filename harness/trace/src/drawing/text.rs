@@ -3,6 +3,8 @@
 
 use std::fmt;
 
+use lab_record::counted;
+
 /// The first and the last index of some entries.
 pub(super) type Span = (u64, u64);
 
@@ -176,9 +178,11 @@ impl fmt::Display for Happening {
             Self::Refuses(refusal) => refusal.fmt(f),
             Self::Accepts { takes, dropped, commit } => {
                 let takes = takes.map(|span| format!("accepts {}", range(span)));
-                let drops = (0 < *dropped).then(|| format!("drops {dropped}"));
+                // The messages show the conflict, but not whether the follower has dropped entries.
+                let entries = counted(*dropped, "entry", "entries");
+                let conflict = (0 < *dropped).then(|| format!("in conflict with {entries}"));
                 let commit = commit.map(|commit| format!("commit {commit}"));
-                let parts: Vec<String> = [takes, drops, commit].into_iter().flatten().collect();
+                let parts: Vec<String> = [takes, conflict, commit].into_iter().flatten().collect();
                 write!(f, "{}", parts.join(", "))
             }
             Self::TakesSnapshot { last } => write!(f, "accepts snapshot up to {last}"),
