@@ -51,15 +51,37 @@ pub(super) fn missing_code(results: &[(&Test, &TestResult)]) -> String {
 }
 
 fn penalty(failures: &[&Failure], battery: Battery<'_>) -> String {
-    let sum = |is_minor: bool| -> Option<f64> {
+    let tests = Vec::from_iter(failures.iter().map(|it| &*it.test)).join(", ");
+    if failures.iter().all(|it| (battery.points)(&it.test).is_none()) {
+        return tests;
+    }
+    // A student's own scenario has no points.
+    let sum = |is_minor: bool| -> f64 {
         let failures = failures.iter().filter(|it| it.minor.is_some() == is_minor);
-        failures.map(|it| (battery.points)(&it.test)).sum()
+        failures.filter_map(|it| (battery.points)(&it.test)).sum()
     };
     let minor = Vec::from_iter(failures.iter().filter_map(|it| it.minor.as_ref()));
     let cap = shared_caps(&minor).len() as f64 * f64::from(DEFAULT_MINOR_CAP);
-    let points = sum(false).zip(sum(true)).map(|(full, minor)| {
-        let why = if cap < minor { " with the default cap" } else { "" };
-        format!("up to {}{why}, in ", counted(full + minor.min(cap), "point", "points"))
-    });
-    points.unwrap_or_default() + &Vec::from_iter(failures.iter().map(|it| &*it.test)).join(", ")
+    let why = if cap < sum(true) { " with the default cap" } else { "" };
+    let points = counted(sum(false) + sum(true).min(cap), "point", "points");
+    format!("up to {points}{why}, in {tests}")
+}
+
+#[cfg(test)]
+mod tests {
+    use lab_record::Outcome;
+
+    use super::*;
+
+    fn penalty_of(tests: &[&str]) -> String {
+        let failures = Vec::from_iter(tests.iter().map(|it| Failure::new(*it, Outcome::Fail, "")));
+        let points = |test: &str| test.starts_with("2A").then_some(5.0);
+        penalty(&Vec::from_iter(&failures), Battery { tests: &[], points })
+    }
+
+    #[test]
+    fn a_test_without_points_does_not_hide_those_of_the_others() {
+        assert_eq!(penalty_of(&["2A::a", "my::b"]), "up to 5 points, in 2A::a, my::b");
+        assert_eq!(penalty_of(&["my::b"]), "my::b");
+    }
 }
