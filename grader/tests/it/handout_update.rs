@@ -217,6 +217,16 @@ fn an_update_names_new_parts_other_points_and_names_that_become_ambiguous() {
 }
 
 #[test]
+fn the_refusal_of_an_update_names_its_cause() {
+    let folder = tempfile::tempdir().expect("a folder");
+    let lab = &folder.path().join("lab");
+    handout_with(project(), lab, &["2A"]);
+    let error_of = |source, folder| handout_with(source, folder, &["--update"]).err;
+    assert!(error_of(lab, lab).contains("cannot update itself"));
+    assert!(error_of(project(), folder.path()).contains("is not a hand-out"));
+}
+
+#[test]
 fn a_student_may_have_an_own_folder_named_handout() {
     let folder = tempfile::tempdir().expect("a folder");
     assert_eq!(handout(project(), folder.path()).code, 0);

@@ -62,8 +62,15 @@ pub(crate) fn handout(args: &HandoutArgs) -> Result<u8, GradeError> {
 /// a newer hand-out that a student has got.
 fn update_from(source: &Path, folder: &Path, parts: &BTreeSet<String>) -> Result<(), GradeError> {
     let is_source = folder.canonicalize().ok() == source.canonicalize().ok();
-    if is_source || is_project(folder) || !folder.join(points::FILE).is_file() {
-        let why = format!("`{}` is not another hand-out", folder.display());
+    if is_project(folder) || !folder.join(points::FILE).is_file() {
+        let why = format!("`{}` is not a hand-out", folder.display());
+        return Err(GradeError::usage(why, "NEW/grade.sh handout OLD --update"));
+    }
+    if is_source {
+        let why = format!(
+            "`{}` cannot update itself; run the command in the newer hand-out, or in the lab's project",
+            folder.display()
+        );
         return Err(GradeError::usage(why, "NEW/grade.sh handout OLD --update"));
     }
     let new = tempfile::tempdir().map_err(GradeError::not_written(std::env::temp_dir()))?;
