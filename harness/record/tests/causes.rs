@@ -86,6 +86,18 @@ fn the_example_has_the_most_common_guess_and_then_the_fewest_circumstances() {
 }
 
 #[test]
+fn the_example_has_a_trail_if_any_failure_of_its_cause_has() {
+    let guessed = || failure("no agreement", None, Some("B3"), 1);
+    let traced = Failure {
+        trail: vec![Fact::new(FactKind::Seen, "a step")],
+        ..failure("no agreement", None, None, 1)
+    };
+    assert_eq!(causes(&[&guessed(), &guessed(), &traced], |_| ())[0].example, 2);
+    let untraced = Failure { trail: Vec::new(), ..traced };
+    assert_eq!(causes(&[&guessed(), &guessed(), &untraced], |_| ())[0].example, 0);
+}
+
+#[test]
 fn two_proven_rules_are_two_causes_even_if_each_suspects_the_other() {
     let all = [
         of_test("2B::a", Some("E5"), &["E5", "E7"]),

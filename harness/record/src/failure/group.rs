@@ -98,6 +98,8 @@ impl<'a> Group<'a> {
                 failure.broken.is_none(),
                 rank(*place),
                 lab_of(failure),
+                // A run that was too long for its trace has only guesses.
+                failure.trail.is_empty() && failure.code.is_empty(),
                 Reverse(votes.get(&failure.first_guess())),
                 failure.circumstance_count + failure.earlier.len(),
                 Reverse(failure.clarity),
