@@ -78,7 +78,7 @@ breaches! {
     VOTE_IN_OLD_TERM: Hazard of ["E3", "E10"], proves ["E10", "E3"], follows Actor,
         "a server votes in a term that it has left";
     VOTE_FOR_STALE_LOG: Hazard of ["E6", "N7"], suggests ["E6", "N7"], follows Actor,
-        "a server votes for a log that is behind the one it should have";
+        "a server votes for a candidate whose log is behind its own acknowledged entries";
     LEADER_WITHOUT_VOTES: Hazard of ["E7", "L5"], proves ["E7", "L5", "E8"], follows Actor,
         "a server acts as a leader without the votes of a majority",
         hint "send AppendEntries only after more than half of `peers.len()` have voted in this \
