@@ -1,6 +1,7 @@
 //! The trail of a wrong step or a panic: the event that made its thread run, and the step that last
 //! wrote the state on which it depends.
 
+use std::collections::BTreeSet;
 use std::time::Duration;
 
 use lab_messages::{GroupIndex, Party, Rpc};
@@ -137,14 +138,36 @@ impl<'a> FailedRun<'a> {
     }
 
     /// Adds the step in which the same index was first applied. If two servers apply different
-    /// commands, either one can be wrong.
+    /// commands, either one can be wrong, unless the first had the acknowledgements of a majority.
     fn tell_first_delivery(&mut self, second: Option<&ServerAction>) {
         let Some(second) = second else { return };
         let is_same =
             |it: &&ServerAction| it.kind == second.kind && it.by.group() == second.by.group();
-        if let Some(first) = self.trace.actions.iter().find(is_same) {
+        let Some(first) = self.trace.actions.iter().find(is_same) else { return };
+        if self.has_majority(first) {
+            // Without its context, the action has no line, so the report quotes the second step.
+            self.tell_action(&ServerAction { context: None, ..*first });
+        } else {
             self.tell_step(first.by, self.trigger(first.by, Some(first)), Some(first));
         }
+    }
+
+    /// Whether a leader applies an entry of its own term that a majority has acknowledged in that
+    /// term.
+    fn has_majority(&self, delivery: &ServerAction) -> bool {
+        let ActionKind::Delivers(index) = delivery.kind else { return false };
+        let Some(group) = delivery.by.group() else { return false };
+        let term = self.term_before(delivery.by, delivery.at);
+        let acknowledges = |call: &&Call| {
+            (call.from, call.rpc.term()) == (delivery.by, Some(term))
+                && Some(index) <= call.rpc.last()
+                && call.delivered.is_some_and(|at| at <= delivery.at)
+                && call.is_accepted()
+        };
+        let followers = BTreeSet::from_iter(self.calls().filter(acknowledges).map(|it| it.to));
+        self.trace.entries.contains_key(&(group, index, term))
+            && self.has_fixed_voters(group)
+            && self.quorum(group).is_reached_by(followers.len() + 1)
     }
 
     /// Adds the test's last call to `server` up to `until`. A server claims to lead through
