@@ -306,6 +306,9 @@ impl<'a> FailedRun<'a> {
         let leader = self.name(journey.leader);
         let name = self.name(last.to);
         self.tell_exchange(&format!("the last request that {name} refused is"), last);
+        if self.explain_changed_term(journey, last) {
+            return;
+        }
         let prev = |call: &&Call| match call.rpc {
             Rpc::Append { prev, .. } => Some(prev),
             _ => None,
@@ -342,6 +345,38 @@ impl<'a> FailedRun<'a> {
         };
         self.tell_timeless(journey.leader, text, self.resuming_line(last));
         self.tell_dropped_reply(last);
+    }
+
+    /// Reports it if the follower has accepted the previous entry of `refused` with another term.
+    /// A leader never changes its own entries, so the follower is then not to blame. Returns whether
+    /// that is the case.
+    fn explain_changed_term(&mut self, journey: Journey, refused: &Call) -> bool {
+        // A correct heartbeat may have a stand-in for a term that the leader has compacted.
+        if refused.rpc.is_snapshot() || refused.rpc.is_heartbeat() {
+            return false;
+        }
+        let differs = |call: &&Call| {
+            !call.rpc.is_snapshot()
+                && call.is_accepted()
+                && call.entry.index == refused.entry.index
+                && call.entry.term != refused.entry.term
+        };
+        let Some(earlier) = self.requests(journey, refused.to).into_iter().find(differs) else {
+            return false;
+        };
+        let text = format!(
+            "{} gives that previous entry term {}, but gave it term {} in its request of {}",
+            self.name(journey.leader),
+            refused.entry.term,
+            earlier.entry.term,
+            seconds(earlier.sent)
+        );
+        self.tell_timeless(journey.leader, text, self.sending_line(refused));
+        self.blame_line(
+            "PREVIOUS_TERM_CHANGES",
+            "send the term of the entry at the previous index; it never changes while you lead",
+        );
+        true
     }
 
     /// The highest index that the leader has sent in a request that `follower` has not refused. `None`
