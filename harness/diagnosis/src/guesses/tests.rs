@@ -94,6 +94,14 @@ fn an_earlier_violation_with_a_common_rule_comes_first_unless_it_is_frequent() {
 }
 
 #[test]
+fn entries_of_a_deposed_leader_explain_different_commands_but_not_two_leaders() {
+    let origin =
+        |last| causes(&notes(&[Breach::STALE_LEADER_ACCEPTED], violation(last)), CLASSIC).0;
+    assert_eq!(origin(Breach::DIFFERENT_COMMANDS), Some(Breach::STALE_LEADER_ACCEPTED));
+    assert_eq!(origin(Breach::TWO_LEADERS), None);
+}
+
+#[test]
 fn the_violation_that_the_test_provokes_comes_before_an_older_one() {
     let earlier = [Breach::COMMIT_OF_OLD_TERM, Breach::TWO_VOTES];
     let notes = notes(&earlier, violation(Breach::DIFFERENT_COMMANDS));
