@@ -1,6 +1,6 @@
 //! The picture of a failed run.
 //!
-//! The battery repeats a failed run, and `harness/trace/` records its events as a [`Picture`].
+//! The battery repeats a failed run, and `harness/drawing/` turns its trace into a [`Picture`].
 //! There are two ways to show it: [`page`] writes one HTML file that needs no network, and
 //! [`trace()`] prints the same events for a terminal.
 //!

@@ -73,7 +73,7 @@ fn run(order: &Order, battery: Battery<'_>, submission: Submission) -> Finding {
     if order.variables && run.verdict.is_failure() {
         let runner = Runner { battery, test: &test, submission, config: &config };
         let trace = runner.trace_of(&run.trial, Purpose::Variables);
-        let drawn = lab_trace::labels(&trace);
+        let drawn = lab_drawing::labels(&trace);
         finding.variables = trace.into_variables().map(|it| lab_record::Variables { drawn, ..it });
     }
     finding

@@ -4,8 +4,9 @@
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::Arc;
 
+use lab_drawing::draw;
 use lab_picture::Picture;
-use lab_trace::{Purpose, Recorder, Selection, Trace, draw};
+use lab_trace::{Purpose, Recorder, Selection, Trace};
 use labrt_host::Clock;
 
 use super::trial::{Runner, TestRun, Trial};

@@ -1,24 +1,22 @@
-//! Records the trace of a run, and draws a picture from it.
+//! Records the trace of a run.
 //!
 //! Most runs have no observer, so they pay nothing for this crate. The runner repeats a failed run with a
-//! [`Recorder`]: under the virtual clock, the same seed leads to the same steps. [`draw`] and the trail of
+//! [`Recorder`]: under the virtual clock, the same seed leads to the same steps. `lab-drawing` and the trail of
 //! `lab-diagnosis` then read its [`Trace`].
 
 #![forbid(unsafe_code)]
 
-mod drawing;
 mod lines;
 mod recording;
 mod state;
 mod trigger;
 
-pub use drawing::{draw, labels};
 pub use lines::line_of;
 pub use recording::{
-    ActionKind, Call, Gap, Operation, Prints, Purpose, Query, Recorder, SentEntry, ServerAction,
-    Thread, Trace, WaitEnd,
+    ActionKind, Body, Call, Entry, Gap, Operation, Prints, Purpose, Query, Recorder, SentEntry,
+    ServerAction, Thread, Trace, WaitEnd,
 };
 pub use state::{
-    Bracket, Compound, Fields, Item, Path, Section, Selection, State, StateHistory, Version,
+    Bracket, Compound, Fields, Item, Path, Section, Selection, State, StateHistory, Version, brief,
 };
 pub use trigger::Trigger;

@@ -11,7 +11,7 @@ fn used_by<'a>(package: &str, crates: &[&'a str]) -> Vec<&'a str> {
 
 #[test]
 fn no_checker_depends_on_the_viewer_or_the_diagnosis() {
-    let viewers = ["lab-picture", "lab-trace", "lab-diagnosis"];
+    let viewers = ["lab-picture", "lab-trace", "lab-drawing", "lab-diagnosis"];
     assert_eq!(used_by("lab-tests", &viewers), viewers, "the search finds indirect dependencies");
     for checker in ["lab-history", "lab-messages", "lab-rules", "lab-cluster", "lab-random"] {
         let used = used_by(checker, &viewers);

@@ -35,18 +35,20 @@ pub struct Call {
     pub request: Body,
     /// The time at which the request left.
     pub sent: Duration,
-    pub(crate) place: Place,
+    /// The line that sent it.
+    pub place: Place,
     /// The thread that sent it.
     pub sender: Option<Context>,
     /// The time at which its handler began.
     pub arrived: Option<Duration>,
     /// If the network has duplicated the request: the index of the original call.
-    pub(crate) original: Option<usize>,
+    pub original: Option<usize>,
     /// The thread that handles it.
     pub handler: Option<u64>,
     /// The time and the contents of the reply.
     pub reply: Option<(Duration, Body)>,
-    pub(crate) answer: Option<Reply>,
+    /// The meaning of the reply, also for a pre-vote.
+    pub answer: Option<Reply>,
     /// The time at which the reply arrived.
     pub delivered: Option<Duration>,
     /// The first line that the caller reached after the call had ended.
@@ -82,7 +84,8 @@ impl Body {
         self.summary.as_ref().map_or_else(|| in_brief(Value::new(self)), |it| it.0.clone())
     }
 
-    pub(crate) fn detail(&self) -> String {
+    /// The fields of the message, as the picture shows them.
+    pub fn detail(&self) -> String {
         if let Some(summary) = &self.summary {
             return summary.1.clone();
         }
@@ -134,7 +137,7 @@ impl Call {
     }
 
     /// The term of each entry. It is 0 for one that cannot be read.
-    pub(crate) fn terms(&self) -> Vec<u64> {
+    pub fn terms(&self) -> Vec<u64> {
         self.terms.iter().flat_map(|(term, count)| std::iter::repeat_n(*term, *count)).collect()
     }
 

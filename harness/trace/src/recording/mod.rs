@@ -10,10 +10,8 @@ mod trace;
 mod variables;
 mod witness;
 
-pub(crate) use call::Body;
-pub use call::Call;
+pub use call::{Body, Call};
 pub use prints::Prints;
 pub use recorder::{Purpose, Recorder};
 pub use threads::{Gap, Thread, WaitEnd};
-pub(crate) use trace::Entry;
-pub use trace::{ActionKind, Operation, Query, SentEntry, ServerAction, Trace};
+pub use trace::{ActionKind, Entry, Operation, Query, SentEntry, ServerAction, Trace};

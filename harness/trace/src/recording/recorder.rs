@@ -4,6 +4,7 @@ use std::sync::Arc;
 
 use lab_cluster::{Event, Observer};
 use lab_messages::{Parties, Party, Transit};
+use lab_record::evidence::micros;
 use labapi::SaveChange;
 use labrt_host::watch::{
     Checkpoint, Inspector, Journal, Undescribed, after_turns, inspect, keep_journal, position,
@@ -144,7 +145,7 @@ impl Observer for Recorder {
 
     fn see_save(&self, change: SaveChange, raft_state: &[u8], snapshot: &[u8]) {
         if change == SaveChange::Snapshot && snapshot.is_empty() {
-            self.0.lock().trace.erasing_saves.insert(lab_picture::micros(now()));
+            self.0.lock().trace.erasing_saves.insert(micros(now()));
         }
         if let Some(by) = position() {
             self.add_to_states(by.thread, |states, trigger| {

@@ -27,13 +27,15 @@ use crate::state::StateHistory;
 #[derive(Default)]
 pub struct Trace {
     /// All events in their order. `None` if nobody will draw them.
-    pub(crate) timeline: Option<Vec<(Duration, Entry)>>,
+    pub timeline: Option<Vec<(Duration, Entry)>>,
     /// `None` unless the run is recorded for its variables.
     pub(crate) watched: Option<Watched>,
-    pub(crate) groups: Vec<Arc<Members>>,
-    pub(crate) directory: Arc<Parties>,
+    /// The groups of servers, in the order of their creation.
+    pub groups: Vec<Arc<Members>>,
+    /// The party behind each name in the network.
+    pub directory: Arc<Parties>,
     /// Whether a rule is broken, which ends the trace.
-    pub(crate) is_over: bool,
+    pub is_over: bool,
     /// All calls, in the order in which they were sent. A request that arrives twice is two calls.
     pub calls: Vec<Call>,
     /// Maps the network's number for a call to its indexes in `calls`.
@@ -67,13 +69,14 @@ pub struct Trace {
 }
 
 /// One event of the timeline.
-pub(crate) enum Entry {
+pub enum Entry {
     /// An event of the cluster, and the line at which it happened.
     Cluster(Box<Event>, Option<Place>),
     /// A stage of the call at this index in [`Trace::calls`].
     Message(usize, Stage),
     /// A thread has logged a line, or has shown a variable.
     Journal(Box<JournalEntry>),
+    /// A party has printed a line.
     Print(Party, String),
 }
 

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, VecDeque};
 
 use lab_messages::cut;
-use lab_picture::micros;
+use lab_record::evidence::micros;
 use lab_record::{VariableChange, Variables};
 use labrt_host::watch::{Action, JournalEntry};
 

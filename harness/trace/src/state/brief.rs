@@ -10,7 +10,7 @@ const ELEMENT_CHARS: usize = 20;
 const NUMBERS_MAX: usize = 12;
 
 /// Shortens `text` to about `room` characters.
-pub(crate) fn brief(text: &str, room: usize) -> String {
+pub fn brief(text: &str, room: usize) -> String {
     if text.len() <= room {
         return escaped(text);
     }

@@ -13,7 +13,7 @@ mod saved;
 mod section;
 mod syntax;
 
-pub(crate) use brief::brief;
+pub use brief::brief;
 pub use budget::Selection;
 pub use fields::Fields;
 pub use history::{Path, State, StateHistory};

@@ -7,12 +7,12 @@ use lab_history::KvInput;
 use lab_messages::{EntryId, GroupIndex, Members, ServerId};
 use lab_picture::Kind;
 use lab_rules::{Act, Breach, Violation};
+use lab_trace::{Entry, Trace};
 
-use super::events::Drawing;
-use super::lane::Lane;
-use super::links::Links;
-use super::text::{Happening, Refusal};
-use crate::recording::Trace;
+use crate::events::Drawing;
+use crate::lane::Lane;
+use crate::links::Links;
+use crate::text::{Happening, Refusal};
 
 fn members(group: usize, offset: usize) -> Members {
     Members {
@@ -25,7 +25,8 @@ fn members(group: usize, offset: usize) -> Members {
 }
 
 fn of_three() -> Drawing<'static> {
-    let trace = Trace { groups: vec![members(0, 0).into()], ..Trace::default() };
+    let mut trace = Trace::default();
+    trace.groups = vec![members(0, 0).into()];
     Drawing::new(Box::leak(Box::new(trace)))
 }
 
@@ -40,9 +41,12 @@ fn gets(client: usize) -> Event {
 
 #[test]
 fn the_clients_keep_the_last_lane_when_a_group_is_added() {
-    let mut trace = Trace { timeline: Some(Vec::new()), ..Trace::default() };
+    let mut trace = Trace::default();
+    trace.groups = vec![members(0, 0).into(), members(1, 3).into()];
     let [first, second] = [members(0, 0), members(1, 3)].map(|it| Event::Group(it.into()));
-    [first, gets(0), delivers(2, 1), second].into_iter().for_each(|event| trace.see(event));
+    let timeline = [first, gets(0), delivers(2, 1), second]
+        .map(|event| (Duration::ZERO, Entry::Cluster(Box::new(event), None)));
+    trace.timeline = Some(timeline.into());
     let events = super::draw(&trace, None).events;
     assert_eq!([events[0].lane, events[1].lane], [6, 2]);
 }

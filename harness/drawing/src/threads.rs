@@ -9,7 +9,7 @@ const THREADS_MAX: usize = 8;
 
 /// Returns the threads that wait while holding a lock that others need, together with those others
 /// and with the threads that they wait for. Empty if no thread blocks another.
-pub(super) fn threads(failure: &Failure) -> Vec<Thread> {
+pub(crate) fn threads(failure: &Failure) -> Vec<Thread> {
     let reports = &failure.threads;
     let needs = |report: &ThreadReport, other: &ThreadReport| {
         report.waits.as_ref().is_some_and(|wait| wait.needs_threads.contains(&other.number))

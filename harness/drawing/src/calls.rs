@@ -1,13 +1,12 @@
 //! Draws the calls between servers and clients: requests, replies, and lost messages.
 
 use lab_picture::{Kind, micros};
+use lab_trace::{Call, line_of};
 use labrpc_host::{Cause, Stage};
 
-use super::events::{Arrows, Drawing};
-use super::lane::Round;
-use super::text::{Description, Happening, Repeats};
-use crate::lines::line_of;
-use crate::recording::Call;
+use crate::events::{Arrows, Drawing};
+use crate::lane::Round;
+use crate::text::{Description, Happening, Repeats};
 
 /// Requests with the same content are one event if less than this time lies between them, in
 /// microseconds.
@@ -19,7 +18,7 @@ const LATE: u64 = 40_000;
 
 impl<'a> Drawing<'a> {
     /// Draws what the network did with a message of the trace's call `number`.
-    pub(super) fn on_message(&mut self, number: usize, stage: Stage) {
+    pub(crate) fn on_message(&mut self, number: usize, stage: Stage) {
         self.push_link_changes();
         let call = &self.trace.calls[number];
         let Arrows { sent, answered } = self.arrows[call.original.unwrap_or(number)];
@@ -44,14 +43,14 @@ impl<'a> Drawing<'a> {
     }
 
     /// Notes that a message of the event at `place` has arrived at `lane`.
-    pub(super) fn reaches(&mut self, place: usize, lane: usize) {
+    pub(crate) fn reaches(&mut self, place: usize, lane: usize) {
         self.reached.insert((place, lane));
         self.events[place].lost.retain(|lost| *lost != lane);
     }
 
     /// Notes that a message of the event at `place` to `lane` is lost, unless another message of
     /// that event has arrived there.
-    pub(super) fn loses(&mut self, place: usize, lane: usize) {
+    pub(crate) fn loses(&mut self, place: usize, lane: usize) {
         let lost = &mut self.events[place].lost;
         if !lost.contains(&lane) && !self.reached.contains(&(place, lane)) {
             lost.push(lane);

@@ -1,4 +1,8 @@
 //! Draws the picture of a run from its trace, when the run is over.
+//!
+//! This is a crate of its own so that it needs no optimisation, unlike the recording.
+
+#![forbid(unsafe_code)]
 
 mod calls;
 mod effects;

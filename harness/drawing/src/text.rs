@@ -6,11 +6,11 @@ use std::fmt;
 use lab_record::counted;
 
 /// The first and the last index of some entries.
-pub(super) type Span = (u64, u64);
+pub(crate) type Span = (u64, u64);
 
 /// An event. Numbers of servers are those within their group.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) enum Happening {
+pub(crate) enum Happening {
     StartsElection {
         term: u64,
     },
@@ -84,7 +84,7 @@ pub(super) enum Happening {
 
 /// The reason for a refusal, as far as the drawing shows it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Refusal {
+pub(crate) enum Refusal {
     LaterTerm(u64),
     StaysInTerm(u64),
     OwnVote,
@@ -96,17 +96,17 @@ pub(super) enum Refusal {
 
 /// An event, and how its request was delivered.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) struct Description {
-    pub(super) what: Happening,
+pub(crate) struct Description {
+    pub(crate) what: Happening,
     /// How long the request travelled, in microseconds, if it was late.
-    pub(super) late: Option<u64>,
+    pub(crate) late: Option<u64>,
     /// Whether the request had arrived before.
-    pub(super) is_again: bool,
+    pub(crate) is_again: bool,
 }
 
 /// How often an event was repeated.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Repeats {
+pub(crate) enum Repeats {
     Once,
     Answers { count: u32 },
     Requests { count: u32, millis: u64 },
@@ -120,7 +120,7 @@ impl From<Happening> for Description {
 
 impl Description {
     /// The text of an event about the entries in `span`.
-    pub(super) fn describe(&self, span: Option<Span>, repeats: Repeats) -> String {
+    pub(crate) fn describe(&self, span: Option<Span>, repeats: Repeats) -> String {
         let mut text = self.what.to_string();
         if let (Happening::NewEntries | Happening::Applies, Some(span)) = (&self.what, span) {
             text += &format!(" {}", range(span));

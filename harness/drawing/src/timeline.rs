@@ -4,14 +4,13 @@ use lab_cluster::{Event, ServerEvent};
 use lab_messages::{Party, ServerId};
 use lab_picture::{Kind, Picture, Standing, micros};
 use lab_rules::Role;
+use lab_trace::{Entry, Trace, line_of};
 use labapi::{SaveChange, Started};
 use labrt_host::{Failure, Place};
 
-use super::events::Drawing;
-use super::text::Happening;
-use super::threads::threads;
-use crate::lines::line_of;
-use crate::recording::{Entry, Trace};
+use crate::events::Drawing;
+use crate::text::Happening;
+use crate::threads::threads;
 
 /// Draws the picture of `trace`, which must have been recorded with a timeline. `failure` is how
 /// the run ended.
@@ -39,7 +38,7 @@ pub fn draw(trace: &Trace, failure: Option<&Failure>) -> Picture {
 }
 
 impl Drawing<'_> {
-    pub(super) fn on_event(&mut self, event: &Event, place: Option<Place>) {
+    pub(crate) fn on_event(&mut self, event: &Event, place: Option<Place>) {
         use ServerEvent::{Crashes, Link, Starts};
         // A scenario changes many links in a row, so they are drawn together at the next event of
         // another kind.

@@ -2,9 +2,9 @@
 
 use lab_picture::Kind;
 use lab_record::VariableChange;
+use lab_trace::Trace;
 
-use super::timeline::draw;
-use crate::recording::Trace;
+use crate::timeline::draw;
 
 /// The limit keeps the labels small enough for a record.
 const LABELS_MAX: usize = 2_000;

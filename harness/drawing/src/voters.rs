@@ -6,10 +6,10 @@ use lab_rules::VotersAnswer;
 use lab_rules::voters::{ServerSet, in_words, members};
 use labapi::extensions::{Declined, Voters};
 
-use super::events::Drawing;
+use crate::events::Drawing;
 
 impl Drawing<'_> {
-    pub(super) fn founded(&mut self, group: GroupIndex, initial_voters: &ServerSet) {
+    pub(crate) fn founded(&mut self, group: GroupIndex, initial_voters: &ServerSet) {
         for number in 0..self.trace.groups[group.0].len() {
             let lane = self.lane_of(Party::Server(ServerId { group, number }));
             let text = if initial_voters.contains(&number) {
@@ -27,7 +27,7 @@ impl Drawing<'_> {
 
     /// Adds an event for a call of `change_voters`. A test repeats that call constantly, so only a
     /// new target or a new term gets an event.
-    pub(super) fn gets_target(&mut self, server: usize, target: &ServerSet) {
+    pub(crate) fn gets_target(&mut self, server: usize, target: &ServerSet) {
         let lane = &mut self.lanes[server];
         let given = Some((lane.shown.term, target.clone()));
         if lane.target != given {
@@ -37,7 +37,7 @@ impl Drawing<'_> {
         }
     }
 
-    pub(super) fn answers_target(
+    pub(crate) fn answers_target(
         &mut self,
         server: usize,
         answer: Result<(), Declined>,
@@ -55,7 +55,7 @@ impl Drawing<'_> {
         self.events[place].source = source;
     }
 
-    pub(super) fn names_voters(&mut self, id: ServerId, answer: &VotersAnswer, source: String) {
+    pub(crate) fn names_voters(&mut self, id: ServerId, answer: &VotersAnswer, source: String) {
         let lane = self.lane_of(Party::Server(id));
         let index = answer.index;
         self.move_voters(id.group, index, &answer.voters);

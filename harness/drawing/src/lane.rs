@@ -11,50 +11,50 @@ use labapi::extensions::{Declined, Voters};
 
 /// The same request to several servers, perhaps several times.
 #[derive(Clone, Debug)]
-pub(super) struct Round {
-    pub(super) place: usize,
+pub(crate) struct Round {
+    pub(crate) place: usize,
     /// The first server to which the request was sent, and how often it was sent there.
-    pub(super) to: usize,
-    pub(super) count: u32,
+    pub(crate) to: usize,
+    pub(crate) count: u32,
     /// When it was sent last.
-    pub(super) until: u64,
+    pub(crate) until: u64,
 }
 
 /// The state of a server, and its last events.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Lane {
-    pub(super) shown: ShownState,
-    pub(super) standing: Standing,
-    pub(super) applied: u64,
+pub(crate) struct Lane {
+    pub(crate) shown: ShownState,
+    pub(crate) standing: Standing,
+    pub(crate) applied: u64,
     /// The index and the term of the last entry that the snapshot covers.
     base: (u64, u64),
     /// The terms of the entries after `base`. 0 stands for an unknown term.
     terms: Vec<u64>,
     /// The last value of each variable that the submission watches.
-    pub(super) watched: BTreeMap<String, String>,
+    pub(crate) watched: BTreeMap<String, String>,
     /// The last term in which it has sent an AppendEntries.
-    pub(super) led: u64,
+    pub(crate) led: u64,
     /// The term and the candidate of its last vote.
-    pub(super) vote: Option<(u64, usize)>,
+    pub(crate) vote: Option<(u64, usize)>,
     /// The last term in which it started an election, and the servers whose votes it has received.
-    pub(super) votes: (u64, Vec<usize>),
+    pub(crate) votes: (u64, Vec<usize>),
     /// The highest term in a reply that it received.
-    pub(super) heard: u64,
+    pub(crate) heard: u64,
     /// The target of its last transfer, until it has called that server.
-    pub(super) successor: Option<usize>,
+    pub(crate) successor: Option<usize>,
     /// The event with which each read began, by the time of the call.
-    pub(super) reads: BTreeMap<Duration, usize>,
+    pub(crate) reads: BTreeMap<Duration, usize>,
     /// Its last answer to `voters_at`.
-    pub(super) voters: Option<Voters>,
+    pub(crate) voters: Option<Voters>,
     /// The term in which it got its last target configuration, and that target.
-    pub(super) target: Option<(u64, ServerSet)>,
-    pub(super) target_declined: Option<Declined>,
+    pub(crate) target: Option<(u64, ServerSet)>,
+    pub(crate) target_declined: Option<Declined>,
     /// Its last request.
-    pub(super) round: Option<Round>,
+    pub(crate) round: Option<Round>,
     /// Its last event that is not quiet.
-    pub(super) last_event: Option<usize>,
+    pub(crate) last_event: Option<usize>,
     /// The event that was last added or extended, and when. New messages can extend an old event.
-    pub(super) latest: Option<(usize, u64)>,
+    pub(crate) latest: Option<(usize, u64)>,
     /// The first index at which the log differs from that of the last event.
     changed_from: Option<u64>,
     /// The state at the last event, apart from the log.
@@ -63,25 +63,25 @@ pub(super) struct Lane {
 
 impl Lane {
     /// The server starts again, with its saved state.
-    pub(super) fn restart(&mut self, standing: Standing) {
+    pub(crate) fn restart(&mut self, standing: Standing) {
         self.shown.restart(self.base.0);
         self.standing = standing;
         self.applied = 0;
     }
 
     /// Notes that the server has applied everything up to `index`, and so considers it committed.
-    pub(super) fn apply(&mut self, index: u64) {
+    pub(crate) fn apply(&mut self, index: u64) {
         self.applied = index;
         self.shown.commit = self.shown.commit.max(index);
     }
 
-    pub(super) fn last_entry(&self) -> EntryId {
+    pub(crate) fn last_entry(&self) -> EntryId {
         let term = self.terms.last().copied().unwrap_or(self.base.1);
         EntryId { index: self.base.0 + self.terms.len() as u64, term }
     }
 
     /// Whether the known part of the log shows that it lacks this entry.
-    pub(super) fn lacks(&self, entry: EntryId) -> bool {
+    pub(crate) fn lacks(&self, entry: EntryId) -> bool {
         let has_other =
             self.term_at(entry.index).is_some_and(|term| term != 0 && term != entry.term);
         has_other || self.last_entry().index < entry.index
@@ -94,7 +94,7 @@ impl Lane {
 
     /// Stores entries with these `terms` after index `prev`. A conflicting entry is removed with
     /// all later ones. Returns whether there are new entries, and how many old ones were removed.
-    pub(super) fn add_entries(&mut self, prev: u64, terms: &[u64]) -> (bool, u64) {
+    pub(crate) fn add_entries(&mut self, prev: u64, terms: &[u64]) -> (bool, u64) {
         let before = self.last_entry();
         let mut is_new = false;
         for (index, term) in (prev + 1..).zip(terms) {
@@ -118,7 +118,7 @@ impl Lane {
     }
 
     /// Truncates or extends the log so that it ends at `index`. Unknown entries get term 0.
-    pub(super) fn set_last_index(&mut self, index: u64) {
+    pub(crate) fn set_last_index(&mut self, index: u64) {
         let length = usize::try_from(index.saturating_sub(self.base.0)).unwrap_or(usize::MAX);
         if length != self.terms.len() && length < 1 << 20 {
             self.mark_changed(1 + index.min(self.last_entry().index));
@@ -132,7 +132,7 @@ impl Lane {
 
     /// A snapshot replaces the log up to `index`. The later entries stay if the log has the last
     /// entry of the snapshot.
-    pub(super) fn snapshot(&mut self, index: u64, term: Option<u64>) {
+    pub(crate) fn snapshot(&mut self, index: u64, term: Option<u64>) {
         if index <= self.base.0 {
             return;
         }
@@ -146,19 +146,19 @@ impl Lane {
     }
 
     /// Whether its term has changed since the last event.
-    pub(super) fn has_new_term(&self) -> bool {
+    pub(crate) fn has_new_term(&self) -> bool {
         self.reported.term.unwrap_or_default() != self.shown.term
     }
 
     /// The commit index, if it has moved since the last event.
-    pub(super) fn new_commit(&self) -> Option<u64> {
+    pub(crate) fn new_commit(&self) -> Option<u64> {
         let commit = self.shown.commit;
         (self.reported.commit.unwrap_or_default() < commit).then_some(commit)
     }
 
     /// Returns the changes since the last call. `until` is set to `now`, so an event that merges
     /// several changes has the time of the last one.
-    pub(super) fn take_change(&mut self, now: u64) -> Change {
+    pub(crate) fn take_change(&mut self, now: u64) -> Change {
         fn update<T: Copy + Default + PartialEq>(reported: &mut Option<T>, new: T) -> Option<T> {
             let before = reported.replace(new).unwrap_or_default();
             (before != new).then_some(new)

@@ -8,13 +8,13 @@ use lab_messages::{GroupIndex, Party, ServerId};
 use lab_picture::{Event, FORMAT, Kind, Picture, Standing, micros};
 use lab_rules::voters::ServerSet;
 use lab_rules::{Act, Violation};
+use lab_trace::{Body, Trace};
 use labapi::State;
 use labrt_host::{Failure, FailureKind};
 
-use super::lane::Lane;
-use super::links::Links;
-use super::text::{Description, Happening, Repeats};
-use crate::recording::{Body, Trace};
+use crate::lane::Lane;
+use crate::links::Links;
+use crate::text::{Description, Happening, Repeats};
 
 /// Repetitions of a refusal within this time are merged into one event. In microseconds.
 const REPEATS: u64 = 1_000_000;
@@ -24,56 +24,56 @@ const REPEATS: u64 = 1_000_000;
 const JUST_NOW: u64 = 2_000;
 
 /// A picture under construction.
-pub(super) struct Drawing<'a> {
-    pub(super) trace: &'a Trace,
+pub(crate) struct Drawing<'a> {
+    pub(crate) trace: &'a Trace,
     /// The time of the current entry, in microseconds.
-    pub(super) now: u64,
+    pub(crate) now: u64,
     /// The events. Their text is filled in last, by `picture`.
-    pub(super) events: Vec<Event>,
+    pub(crate) events: Vec<Event>,
     /// The meaning of each event.
-    pub(super) meanings: Vec<Meaning>,
+    pub(crate) meanings: Vec<Meaning>,
     /// The state of each server, and one more lane for clients and the harness.
-    pub(super) lanes: Vec<Lane>,
+    pub(crate) lanes: Vec<Lane>,
     /// The links of each group.
-    pub(super) links: Vec<Links>,
+    pub(crate) links: Vec<Links>,
     /// The events of each call of the trace.
-    pub(super) arrows: Vec<Arrows>,
+    pub(crate) arrows: Vec<Arrows>,
     /// Pairs of an event's place and a lane at which one of its messages has arrived.
-    pub(super) reached: BTreeSet<(usize, usize)>,
+    pub(crate) reached: BTreeSet<(usize, usize)>,
     /// The event with which each client began its operation.
-    pub(super) operations: BTreeMap<usize, usize>,
+    pub(crate) operations: BTreeMap<usize, usize>,
     /// The event with which a server last answered each client.
-    pub(super) answers: BTreeMap<usize, usize>,
+    pub(crate) answers: BTreeMap<usize, usize>,
     /// The requests between groups, each with the calling and the called group.
-    pub(super) sent_between_groups: BTreeSet<([Option<GroupIndex>; 2], &'a Body)>,
-    pub(super) cuts: Cuts,
+    pub(crate) sent_between_groups: BTreeSet<([Option<GroupIndex>; 2], &'a Body)>,
+    pub(crate) cuts: Cuts,
     /// The last applied index of each group whose voters can change, and the servers that vote there.
-    pub(super) latest_voters: BTreeMap<GroupIndex, (u64, ServerSet)>,
+    pub(crate) latest_voters: BTreeMap<GroupIndex, (u64, ServerSet)>,
 }
 
-pub(super) struct Meaning {
-    pub(super) description: Description,
-    pub(super) repeats: Repeats,
-    pub(super) is_request: bool,
+pub(crate) struct Meaning {
+    pub(crate) description: Description,
+    pub(crate) repeats: Repeats,
+    pub(crate) is_request: bool,
 }
 
 /// The events of a request and of its answer.
 #[derive(Clone, Copy, Default)]
-pub(super) struct Arrows {
-    pub(super) sent: usize,
-    pub(super) answered: Option<usize>,
+pub(crate) struct Arrows {
+    pub(crate) sent: usize,
+    pub(crate) answered: Option<usize>,
 }
 
 /// The cuts of single links.
 #[derive(Default)]
-pub(super) struct Cuts {
+pub(crate) struct Cuts {
     /// For each party, the parties that it has been cut off from since the last event.
-    pub(super) new: BTreeMap<String, Vec<String>>,
-    pub(super) is_any: bool,
+    pub(crate) new: BTreeMap<String, Vec<String>>,
+    pub(crate) is_any: bool,
 }
 
 impl<'a> Drawing<'a> {
-    pub(super) fn new(trace: &'a Trace) -> Self {
+    pub(crate) fn new(trace: &'a Trace) -> Self {
         let servers = trace.groups.iter().map(|members| members.len()).sum::<usize>();
         Self {
             trace,
@@ -92,11 +92,11 @@ impl<'a> Drawing<'a> {
         }
     }
 
-    pub(super) fn has_raft(&self) -> bool {
+    pub(crate) fn has_raft(&self) -> bool {
         self.trace.groups.iter().any(|members| members.has_raft)
     }
 
-    pub(super) fn lane_of(&self, party: Party) -> usize {
+    pub(crate) fn lane_of(&self, party: Party) -> usize {
         match party {
             Party::Server(server) => self.trace.groups[server.group.0].offset + server.number,
             Party::Client(_) | Party::Test => self.others(),
@@ -104,23 +104,23 @@ impl<'a> Drawing<'a> {
     }
 
     /// Adds an event that has only a text, and returns its place.
-    pub(super) fn say(&mut self, lane: usize, text: impl Into<String>, kind: Kind) -> usize {
+    pub(crate) fn say(&mut self, lane: usize, text: impl Into<String>, kind: Kind) -> usize {
         self.push(lane, Happening::Message(text.into()), kind)
     }
 
     /// The text of the event at `place`.
-    pub(super) fn describe(&self, place: usize) -> String {
+    pub(crate) fn describe(&self, place: usize) -> String {
         let Meaning { description, repeats, .. } = &self.meanings[place];
         description.describe(self.events[place].index, *repeats)
     }
 
     /// The lane after the servers, for clients and the harness.
-    pub(super) fn others(&self) -> usize {
+    pub(crate) fn others(&self) -> usize {
         self.lanes.len() - 1
     }
 
     /// Adds an event that happens now, and returns its place.
-    pub(super) fn push(&mut self, lane: usize, what: impl Into<Description>, kind: Kind) -> usize {
+    pub(crate) fn push(&mut self, lane: usize, what: impl Into<Description>, kind: Kind) -> usize {
         let at = self.now;
         let description = what.into();
         let is_refusal = matches!(description.what, Happening::Refuses(_));
@@ -135,12 +135,12 @@ impl<'a> Drawing<'a> {
     }
 
     /// Notes that the event at `place` is the latest activity of `lane`, as of now.
-    pub(super) fn touch(&mut self, lane: usize, place: usize) {
+    pub(crate) fn touch(&mut self, lane: usize, place: usize) {
         self.lanes[lane].latest = Some((place, self.now));
     }
 
     /// Adds an event for each server whose links have changed.
-    pub(super) fn push_link_changes(&mut self) {
+    pub(crate) fn push_link_changes(&mut self) {
         for (group, members) in self.trace.groups.iter().enumerate() {
             let first = members.offset;
             let links = &mut self.links[group];
@@ -158,7 +158,7 @@ impl<'a> Drawing<'a> {
     }
 
     /// Adds one event for each party whose single links were cut.
-    pub(super) fn push_cuts(&mut self) {
+    pub(crate) fn push_cuts(&mut self) {
         for (from, to) in std::mem::take(&mut self.cuts.new) {
             let lane = self.lane_of(self.trace.directory.party(&from));
             let to = to.join(", ");
@@ -168,7 +168,7 @@ impl<'a> Drawing<'a> {
     }
 
     /// Adds an event about entry `index`. Events of one kind about consecutive entries are merged.
-    pub(super) fn push_entry(
+    pub(crate) fn push_entry(
         &mut self,
         lane: usize,
         what: Happening,
@@ -197,7 +197,7 @@ impl<'a> Drawing<'a> {
 
     /// Adds the answer of `lane` to the request of the event `cause`. A repeated refusal is merged
     /// into the first one, for up to `REPEATS`.
-    pub(super) fn push_answer(
+    pub(crate) fn push_answer(
         &mut self,
         lane: usize,
         answer: Description,
@@ -225,7 +225,7 @@ impl<'a> Drawing<'a> {
         place
     }
 
-    pub(super) fn begins_incarnation(&mut self, id: ServerId) {
+    pub(crate) fn begins_incarnation(&mut self, id: ServerId) {
         let server = self.lane_of(Party::Server(id));
         if self.lanes[server].standing == Standing::Crashed {
             let alone = self.links[id.group.0].was_alone(id.number);
@@ -237,7 +237,7 @@ impl<'a> Drawing<'a> {
     }
 
     /// Notes the `state` that `server` has returned to the harness, and adds an event if it is new.
-    pub(super) fn state_returned(&mut self, server: usize, state: State) {
+    pub(crate) fn state_returned(&mut self, server: usize, state: State) {
         let shown = &mut self.lanes[server].shown;
         let before = *shown;
         shown.tell(state);
@@ -256,7 +256,7 @@ impl<'a> Drawing<'a> {
     }
 
     /// Notes that the log of the leader `server` has entries with these `terms` after index `prev`.
-    pub(super) fn add_leader_entries(&mut self, server: usize, prev: u64, terms: &[u64]) {
+    pub(crate) fn add_leader_entries(&mut self, server: usize, prev: u64, terms: &[u64]) {
         let known = self.lanes[server].last_entry().index;
         for (index, term) in (prev + 1..).zip(terms) {
             self.lanes[server].add_entries(index - 1, &[*term]);
@@ -267,7 +267,7 @@ impl<'a> Drawing<'a> {
     }
 
     /// Ends the drawing with the violation that failed the run.
-    pub(super) fn broken(&mut self, violation: &Violation) {
+    pub(crate) fn broken(&mut self, violation: &Violation) {
         let act = violation.act_in_run();
         let cause = act.and_then(|act| self.event_of(act));
         let server = act.and_then(Act::server);
@@ -275,7 +275,7 @@ impl<'a> Drawing<'a> {
     }
 
     /// Adds a warning for a violation that did not end the run.
-    pub(super) fn warns(&mut self, violation: &Violation) {
+    pub(crate) fn warns(&mut self, violation: &Violation) {
         let server = violation.act_in_run().and_then(Act::server);
         let text = format!("warning: {}", violation.breach.symptom);
         self.say(server.unwrap_or(self.others()), text, Kind::Fault);
@@ -322,7 +322,7 @@ impl<'a> Drawing<'a> {
     }
 
     /// Ends the drawing with a failure that the runtime has found.
-    pub(super) fn ends(&mut self, failure: &Failure) {
+    pub(crate) fn ends(&mut self, failure: &Failure) {
         let message = failure.message.lines().next().unwrap_or_default();
         let fact = match failure.kind {
             FailureKind::Panic => format!("panics: {message}"),
@@ -341,7 +341,7 @@ impl<'a> Drawing<'a> {
 
     /// Finishes the picture. A message that changed nothing stays quiet, unless a later event
     /// reacted to it.
-    pub(super) fn picture(mut self) -> Picture {
+    pub(crate) fn picture(mut self) -> Picture {
         for place in (0..self.events.len()).rev() {
             self.events[place].words = self.describe(place);
             let event = &self.events[place];

@@ -1,16 +1,16 @@
 //! The events that the submission adds itself: the lines that it logs, and its watched variables.
 
 use lab_picture::Kind;
+use lab_trace::line_of;
 use labrt_host::watch::{Action, JournalEntry, name_of_row};
 
-use super::events::Drawing;
-use super::text::Happening;
-use crate::lines::line_of;
+use crate::events::Drawing;
+use crate::text::Happening;
 
 const TEXT_CHARS_MAX: usize = 400;
 
 impl Drawing<'_> {
-    pub(super) fn on_journal(&mut self, JournalEntry { by, action, .. }: &JournalEntry) {
+    pub(crate) fn on_journal(&mut self, JournalEntry { by, action, .. }: &JournalEntry) {
         let party = by.and_then(|by| self.trace.party_on(by.machine?));
         let lane = party.map_or(self.others(), |party| self.lane_of(party));
         let client = party.and_then(|party| party.client());
@@ -40,7 +40,7 @@ impl Drawing<'_> {
 
     /// Adds an event that is never blamed for a violation. If it is quiet, the events before and
     /// after it can still be merged.
-    pub(super) fn say_aside(&mut self, lane: usize, text: impl Into<String>, kind: Kind) -> usize {
+    pub(crate) fn say_aside(&mut self, lane: usize, text: impl Into<String>, kind: Kind) -> usize {
         let latest = self.lanes[lane].latest;
         let last_event = self.lanes[lane].last_event;
         let place = self.push(lane, Happening::Message(text.into()), kind);

@@ -4,7 +4,7 @@ const ALONE: &str = "cut off";
 
 /// The links between the servers of a group, and the text of the last link event of each server.
 #[derive(Default)]
-pub(super) struct Links {
+pub(crate) struct Links {
     servers: usize,
     /// Whether messages pass; the index is `from * servers + to`.
     passes: Vec<bool>,
@@ -13,12 +13,12 @@ pub(super) struct Links {
 }
 
 impl Links {
-    pub(super) fn new(servers: usize) -> Self {
+    pub(crate) fn new(servers: usize) -> Self {
         let passes = vec![false; servers * servers];
         Self { servers, passes, reported: vec![String::new(); servers], is_changed: false }
     }
 
-    pub(super) fn set(&mut self, from: usize, to: usize, passes: bool) {
+    pub(crate) fn set(&mut self, from: usize, to: usize, passes: bool) {
         self.passes[from * self.servers + to] = passes;
         self.is_changed = true;
     }
@@ -28,11 +28,11 @@ impl Links {
     }
 
     /// Whether the last link event of `server` reported it as cut off.
-    pub(super) fn was_alone(&self, server: usize) -> bool {
+    pub(crate) fn was_alone(&self, server: usize) -> bool {
         self.reported[server] == ALONE
     }
 
-    pub(super) fn is_alone(&self, server: usize) -> bool {
+    pub(crate) fn is_alone(&self, server: usize) -> bool {
         let mut others = (0..self.servers).filter(|other| *other != server);
         // A server without peers is cut off from nobody.
         1 < self.servers
@@ -42,7 +42,7 @@ impl Links {
     /// Returns the servers whose links have changed since the last call, each with a description of
     /// its links. Only servers that are `up` count. A description leaves out peers that are cut off
     /// from all.
-    pub(super) fn changes(&mut self, up: impl Fn(usize) -> bool) -> Vec<(usize, String)> {
+    pub(crate) fn changes(&mut self, up: impl Fn(usize) -> bool) -> Vec<(usize, String)> {
         if !std::mem::take(&mut self.is_changed) {
             return Vec::new();
         }

@@ -4,21 +4,21 @@ use std::time::Duration;
 
 use lab_messages::Rpc;
 use lab_picture::{Kind, micros};
+use lab_trace::Call;
 use labapi::extensions::Declined;
 
-use super::events::Drawing;
-use super::groups::number;
-use crate::recording::Call;
+use crate::events::Drawing;
+use crate::groups::number;
 
 impl Drawing<'_> {
     /// Adds a quiet event for the start of a read. Most reads go to servers that decline them, so a
     /// read becomes visible only if it is confirmed.
-    pub(super) fn read_begins(&mut self, server: usize, called: Duration) {
+    pub(crate) fn read_begins(&mut self, server: usize, called: Duration) {
         let place = self.say(server, "gets a read", Kind::Quiet);
         self.lanes[server].reads.insert(called, place);
     }
 
-    pub(super) fn read_ends(
+    pub(crate) fn read_ends(
         &mut self,
         server: usize,
         called: Duration,
@@ -37,7 +37,7 @@ impl Drawing<'_> {
 
     /// Whether `call` may tell a successor to start an election: it is the first request to the
     /// target of a transfer that is not one of the paper's RPCs.
-    pub(super) fn hands_over(&mut self, call: &Call) -> bool {
+    pub(crate) fn hands_over(&mut self, call: &Call) -> bool {
         let from = self.lane_of(call.from);
         let is_it = |target: &mut usize| call.rpc == Rpc::Other && *target == number(call.to);
         self.lanes[from].successor.take_if(is_it).is_some()

@@ -2,11 +2,11 @@
 
 use lab_messages::Rpc;
 use lab_picture::Kind;
+use lab_trace::Call;
 
-use super::events::Drawing;
-use super::groups::number;
-use super::text::{Happening, Refusal, Span};
-use crate::recording::Call;
+use crate::events::Drawing;
+use crate::groups::number;
+use crate::text::{Happening, Refusal, Span};
 
 /// An event, and the entries that it is about.
 type Effect = (Happening, Option<Span>);
@@ -14,7 +14,7 @@ type Effect = (Happening, Option<Span>);
 impl Drawing<'_> {
     /// The effect of a request on its sender. Its type shows the sender's role: only candidates ask
     /// for votes.
-    pub(super) fn request(&mut self, call: &Call) -> Effect {
+    pub(crate) fn request(&mut self, call: &Call) -> Effect {
         let (mut what, span) = asked(call);
         if let Some(scripted_peer) = call.scripted_peer {
             let term = if let Rpc::Append { term, .. } = call.rpc { Some(term) } else { None };
@@ -52,7 +52,7 @@ impl Drawing<'_> {
 
     /// The effect of a request on the server that handled it, as the reply shows it. `None` if the
     /// reply shows nothing.
-    pub(super) fn answer(&mut self, call: &Call) -> Option<Effect> {
+    pub(crate) fn answer(&mut self, call: &Call) -> Option<Effect> {
         let request = call.rpc;
         let reply = call.answer?;
         let accepts = reply.vote_granted.or(reply.success) == Some(true);
@@ -119,7 +119,7 @@ impl Drawing<'_> {
     }
 
     /// The effect of a reply on the caller, if the reply has a new term or a vote.
-    pub(super) fn hears(&mut self, call: &Call) -> Option<(Happening, Kind)> {
+    pub(crate) fn hears(&mut self, call: &Call) -> Option<(Happening, Kind)> {
         let request = call.rpc;
         let reply = call.answer?;
         if call.from.group() != call.to.group() {

@@ -3,17 +3,17 @@
 use lab_messages::{GroupIndex, Label, Party};
 use lab_picture::{Group, Kind};
 use lab_rules::Role;
+use lab_trace::Call;
 
-use super::events::Drawing;
-use super::text::Happening;
-use crate::recording::Call;
+use crate::events::Drawing;
+use crate::text::Happening;
 
 /// A longer reply is shown only by its size, because it probably contains a shard.
 const REPLY_BYTES_MAX: usize = 40;
 
 impl<'a> Drawing<'a> {
     /// The groups for the picture. Empty if there is only one.
-    pub(super) fn named_groups(&self) -> Vec<Group> {
+    pub(crate) fn named_groups(&self) -> Vec<Group> {
         if self.trace.groups.len() < 2 {
             return Vec::new();
         }
@@ -35,26 +35,26 @@ impl<'a> Drawing<'a> {
     }
 
     /// Whether this call goes from one group to another.
-    pub(super) fn is_between_groups(&self, call: &Call) -> bool {
+    pub(crate) fn is_between_groups(&self, call: &Call) -> bool {
         self.called_group(call).is_some()
     }
 
     /// The called server, as its caller would name it.
-    pub(super) fn peer_name(&self, call: &Call) -> String {
+    pub(crate) fn peer_name(&self, call: &Call) -> String {
         let group = self.called_group(call).map_or(String::new(), |group| format!(" of {group}"));
         format!("{}{group}", number(call.to))
     }
 
     /// Whether the caller's group has not sent this request to the called group before. The queries
     /// to the controller do not count.
-    pub(super) fn is_first_call(&mut self, call: &'a Call) -> bool {
+    pub(crate) fn is_first_call(&mut self, call: &'a Call) -> bool {
         let groups = [call.from, call.to].map(Party::group);
         self.called_group(call).is_some_and(|group| group != Label::Controller)
             && self.sent_between_groups.insert((groups, &call.request))
     }
 
     /// The event of a request to another group.
-    pub(super) fn call_to_group(&self, call: &Call) -> Option<Happening> {
+    pub(crate) fn call_to_group(&self, call: &Call) -> Option<Happening> {
         let group = self.called_group(call)?;
         let method = call.method;
         Some(Happening::Message(format!("calls {method} of {group}")))
@@ -62,7 +62,7 @@ impl<'a> Drawing<'a> {
 
     /// The event for an answer to another group. Answers from the controller and short answers from
     /// a follower are quiet, because groups get them all the time.
-    pub(super) fn answer_to_group(&self, call: &Call) -> Option<(Happening, Kind)> {
+    pub(crate) fn answer_to_group(&self, call: &Call) -> Option<(Happening, Kind)> {
         let group = self.called_group(call)?;
         let (_, body) = call.reply.as_ref()?;
         let bytes = body.byte_count;
@@ -76,6 +76,6 @@ impl<'a> Drawing<'a> {
 }
 
 /// The number of a server in its group. 0 for other parties.
-pub(super) fn number(party: Party) -> usize {
+pub(crate) fn number(party: Party) -> usize {
     if let Party::Server(server) = party { server.number } else { 0 }
 }

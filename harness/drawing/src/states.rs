@@ -4,10 +4,9 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use lab_messages::Party;
 use lab_picture::{StateUpdate, UpdateKind, micros};
+use lab_trace::{Compound, Fields, Version, brief, line_of};
 
-use super::events::Drawing;
-use crate::lines::line_of;
-use crate::state::{Compound, Fields, Version, brief};
+use crate::events::Drawing;
 
 const VALUE_CHARS: usize = 200;
 /// A struct field of the state gets a row for each of its own fields. A struct nested in it does
@@ -16,7 +15,7 @@ const STRUCT_CHARS: usize = 60;
 const DEPTH_MAX: usize = 2;
 
 impl Drawing<'_> {
-    pub(super) fn state_updates(&self) -> Vec<StateUpdate> {
+    pub(crate) fn state_updates(&self) -> Vec<StateUpdate> {
         let Some(history) = &self.trace.states else { return Vec::new() };
         let mut latest = BTreeMap::<usize, Option<&Fields>>::new();
         let mut updates = Vec::new();
