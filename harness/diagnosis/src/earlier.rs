@@ -39,7 +39,8 @@ pub(crate) fn choose<'a>(
     if proven.is_some() && run.failure.kind != FailureKind::Panic {
         return linked(run).find(|it| leads_to_violation(it, notes)).map(Earlier::BeforeProof);
     }
-    if let Some(origin) = provoked(run).or_else(|| with_common_rule(run)) {
+    let origin = provoked(run).or_else(|| with_common_rule(run));
+    if let Some(origin) = origin.or_else(|| replaced_entries(run)) {
         return Some(Earlier::Origin(origin));
     }
     // A service has many ways to fail while its Raft shows harmless latent violations.
@@ -95,6 +96,15 @@ fn with_common_rule<'a>(run: &Run<'a>) -> Option<&'a Violation> {
     linked(run).find(|it| {
         !run.notes.frequent_hazards.contains(&it.breach) && it.breach.rules.iter().any(is_common)
     })
+}
+
+/// The linked step in which a follower took the entries of a deposed leader, if the failure shows a
+/// wrong log. The rules of that violation are about terms, so it shares none with the failure.
+fn replaced_entries<'a>(run: &Run<'a>) -> Option<&'a Violation> {
+    if run.notes.violation.as_ref()?.breach != Breach::DIFFERENT_COMMANDS {
+        return None;
+    }
+    linked(run).find(|it| it.breach == Breach::STALE_LEADER_ACCEPTED)
 }
 
 /// The most severe missing save that can cause the failure, and the rule that explains both.
