@@ -40,8 +40,7 @@ breaches! {
         "some servers do not apply a committed command", family NOT_APPLIED;
     COMMITTED_BY_MINORITY: Harm, suggests ["C2", "E7", "C3"], follows Actor,
         "a command is applied that no leader can have committed";
-    DIFFERENT_COMMANDS: Harm, fits ["C2", "C1", "A2", "A4", "A5", "E6", "E7", "P1", "E10"],
-        follows Actor,
+    DIFFERENT_COMMANDS: Harm, fits ["C2", "C1", "A2", "A4", "A5", "E6", "E7", "P1"], follows Actor,
         "two servers apply different commands at one index";
     OTHER_THAN_SCRIPTED: Harm, fits ["A2", "A4", "A5", "A1", "A6", "N5", "P1"], follows Actor,
         "a server applies another command than its scripted leaders commit";
@@ -59,7 +58,8 @@ breaches! {
               acknowledged";
     COMMIT_UNACKNOWLEDGED: Hazard of ["C2", "C6"], proves ["C2", "C6", "C5", "R1"], follows Actor,
         "a leader commits an entry that no follower has acknowledged",
-        hint "only a success moves match_index, and only to the last entry of its own request";
+        hint "count more than half of all servers, and a follower only after a success, up to the \
+              last entry of that request";
     COMMIT_OF_OLD_TERM: Hazard of ["C1"], proves ["C1"], follows Actor,
         "a leader commits an entry of an older term by counting its replicas";
     OLD_ENTRY_APPLIED: Hazard of ["C1", "C2"], suggests ["C1", "C2", "C6", "E12"], follows Actor,

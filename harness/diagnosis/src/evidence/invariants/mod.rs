@@ -54,10 +54,6 @@ impl FailedRun<'_> {
         };
         self.evidence.fitting_rules = Some(fitting.iter().copied().chain(first.rule).collect());
         self.evidence.rule_of_write = first.rule;
-        if first.rule == Some(C2) {
-            // No match index was too high, so a hint about match indexes would mislead.
-            self.advise(C2, "count the leader once, and more than half of all servers");
-        }
         self.clue(first.rule.as_slice(), Strength::Strong, "the first step of the trail fits it");
     }
 
