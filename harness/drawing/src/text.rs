@@ -3,8 +3,6 @@
 
 use std::fmt;
 
-use lab_record::counted;
-
 /// The first and the last index of some entries.
 pub(crate) type Span = (u64, u64);
 
@@ -54,7 +52,7 @@ pub(crate) enum Happening {
     /// A follower accepts an AppendEntries that changes something.
     Accepts {
         takes: Option<Span>,
-        dropped: u64,
+        has_conflict: bool,
         commit: Option<u64>,
     },
     TakesSnapshot {
@@ -176,11 +174,10 @@ impl fmt::Display for Happening {
                 write!(f, "would {not}vote for {candidate}")
             }
             Self::Refuses(refusal) => refusal.fmt(f),
-            Self::Accepts { takes, dropped, commit } => {
+            Self::Accepts { takes, has_conflict, commit } => {
                 let takes = takes.map(|span| format!("accepts {}", range(span)));
                 // The messages show the conflict, but not whether the follower has dropped entries.
-                let entries = counted(*dropped, "entry", "entries");
-                let conflict = (0 < *dropped).then(|| format!("in conflict with {entries}"));
+                let conflict = has_conflict.then(|| "in conflict with its log".to_owned());
                 let commit = commit.map(|commit| format!("commit {commit}"));
                 let parts: Vec<String> = [takes, conflict, commit].into_iter().flatten().collect();
                 write!(f, "{}", parts.join(", "))
