@@ -11,6 +11,7 @@ use super::closing_line::Legend;
 use super::failure::Replay;
 use super::ordered::answer;
 use super::process::{NOT_PASSED, PASSED};
+use super::replay::STEPS_WITH_STATE_MAX;
 use super::series::SEED_LIMIT;
 use super::trial::{Runner, config};
 use super::{evidence_file, folders, picture, process, suite};
@@ -118,7 +119,9 @@ fn run_here(battery: Battery<'_>, args: &Args, submission: Submission, replay: R
             process::tell_parent(&run, replay.clock);
         }
         if run.verdict != Outcome::Pass {
-            println!("picture {}", picture::write(&runner, &run));
+            // The picture of a longer run has no state, and takes several times as long as the run.
+            let steps_max = if args.as_child { STEPS_WITH_STATE_MAX } else { u64::MAX };
+            println!("picture {}", picture::write(&runner, &run, steps_max));
             has_passed = false;
         }
     }

@@ -12,23 +12,22 @@ use labrt_host::{Clock, RunConfig};
 
 use super::folders::Folders;
 use super::repetition;
-use super::replay::STEPS_WITH_STATE_MAX;
 use super::trial::{Runner, TestRun, Trial};
 use crate::test::{Battery, Test};
 
 /// If a trace has more events, the battery looks for a shorter one with the same failure.
 const READABLE: usize = 400;
 
-/// Writes the picture. Returns its path, or the reason why there is none.
-pub(super) fn write(runner: &Runner<'_>, failed: &TestRun) -> String {
+/// Writes the picture, unless the run has more than `steps_max` steps. Returns its path, or the
+/// reason why there is none.
+pub(super) fn write(runner: &Runner<'_>, failed: &TestRun, steps_max: u64) -> String {
     if runner.config.clock == Clock::Real {
         return "none: a run under the real clock cannot be repeated".to_owned();
     }
-    // Such a picture has no state, and takes several times as long as the run itself.
-    if STEPS_WITH_STATE_MAX < failed.steps {
+    if steps_max < failed.steps {
+        let steps = failed.steps;
         return format!(
-            "none: the run is too long, with {} steps; `./grade.sh replay {} --seed {}` draws it",
-            failed.steps, runner.test.name, runner.config.seed
+            "none: the run has {steps} steps; to draw it, replay it with `--in-process`"
         );
     }
     let Some(mut picture) = record(runner, failed) else {

@@ -27,8 +27,8 @@ pub(crate) fn trials() -> Vec<Trial> {
             only_a_busy_loop_gets_a_warning();
             Ok(())
         }),
-        Trial::test("only_a_very_long_run_gets_no_picture", || {
-            only_a_very_long_run_gets_no_picture();
+        Trial::test("a_very_long_run_gets_a_picture_only_on_request", || {
+            a_very_long_run_gets_a_picture_only_on_request();
             Ok(())
         }),
     ]
@@ -59,10 +59,13 @@ fn only_a_busy_loop_gets_a_warning() {
     assert!(!warnings("reference").contains("is slow"));
 }
 
-fn only_a_very_long_run_gets_no_picture() {
-    let run = |submission| battery(submission, &["2A::initial_election", "--seed", "1"]).run();
-    run("polls").says("2A-initial_election.html").is_silent_about("picture none");
-    run("polls longer")
-        .says("picture none: the run is too long")
-        .says("`./grade.sh replay 2A::initial_election --seed 1` draws it");
+fn a_very_long_run_gets_a_picture_only_on_request() {
+    const PICTURE: &str = "2A-initial_election.html";
+    let arguments = ["2A::initial_election", "--seed", "1", "--in-process"];
+    battery("polls", &arguments[..3]).run().says(PICTURE);
+    battery("polls longer", &arguments[..3])
+        .run()
+        .says("to draw it, replay it with `--in-process`")
+        .is_silent_about(PICTURE);
+    battery("polls longer", &arguments).run().says(PICTURE);
 }
