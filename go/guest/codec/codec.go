@@ -185,13 +185,28 @@ func (c *Codec) newPlan(t reflect.Type, path string, outer []*plan) *plan {
 			}
 		}
 		p.isFlat = p.flags == nil && !slices.ContainsFunc(p.fields, needsReflection)
-		if t.NumField() > 0 && len(p.fields) == 0 {
+		if HasOnlyHiddenFields(t) {
 			panic("gob: type " + t.String() + " has no exported fields")
 		}
 	case reflect.Chan, reflect.Func, reflect.UnsafePointer:
 		panic("gob: cannot encode type " + t.String())
 	}
 	return p
+}
+
+// HasOnlyHiddenFields reports whether t is a struct, or points to one, that gob refuses because it
+// would send none of its fields.
+func HasOnlyHiddenFields(t reflect.Type) bool {
+	t = baseOf(t)
+	if kindOf(t) != reflect.Struct {
+		return false
+	}
+	for i := range t.NumField() {
+		if isSent(t.Field(i)) {
+			return false
+		}
+	}
+	return t.NumField() > 0
 }
 
 func needsReflection(field *plan) bool {

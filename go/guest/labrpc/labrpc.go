@@ -74,6 +74,9 @@ func (e *ClientEnd) Call(method string, args any, reply any) bool {
 	if isKnown && args != nil && reflect.TypeOf(args) != handler.args {
 		args = convert(method, args, handler.args)
 	}
+	if args != nil && arrivesEmpty(reflect.TypeOf(args)) {
+		args = struct{}{}
+	}
 	host.PutBytes(Codec.Encode(method, codec.Args, args))
 	host.PutString(method)
 	runtime.LabRequest(runtime.LabRPC, int64(e.number))
@@ -90,6 +93,12 @@ func (e *ClientEnd) Call(method string, args any, reply any) bool {
 		runtime.LabRequest(runtime.LabStaleReply, 0)
 	}
 	return true
+}
+
+// arrivesEmpty reports whether the handler gets a zero value for arguments of this type. Up to 2020,
+// labrpc ignores that gob refuses them.
+func arrivesEmpty(args reflect.Type) bool {
+	return Edition <= 2020 && codec.HasOnlyHiddenFields(args)
 }
 
 // convert converts args to the type of the handler's parameter, as the course's labrpc would.
@@ -122,7 +131,9 @@ func Handle[A, R any](method string, handler func(A, *R)) {
 	handlers[method].serve = func(request []byte) []byte {
 		args := new(A)
 		reply := new(R)
-		Codec.Decode(method, codec.Args, request, reflect.TypeFor[A](), args)
+		if !arrivesEmpty(reflect.TypeFor[A]()) {
+			Codec.Decode(method, codec.Args, request, reflect.TypeFor[A](), args)
+		}
 		handler(*args, reply)
 		runtime.LabStatement = 0
 		return Codec.Encode(method, codec.Reply, reply)

@@ -78,6 +78,26 @@ fn edition_2020_has_no_module_and_gets_no_snapshot_tests() {
 }
 
 #[test]
+fn only_an_old_edition_delivers_arguments_without_exported_fields() {
+    let ping = "package raft
+        type PingArgs struct{ from int }
+        type PingReply struct{ Ok bool }
+        func (rf *Raft) Ping(args PingArgs, reply *PingReply) { reply.Ok = args.from == 0 }
+        func (rf *Raft) ping() {
+            var reply PingReply
+            if rf.peers[0].Call(\"Raft.Ping\", PingArgs{1}, &reply) && !reply.Ok { panic(\"sent\") }
+        }";
+    let run = |solution: Solution| {
+        let solution = solution.with("raft/ping.go", ping);
+        solution.edit("votes := 0", "go rf.ping(); votes := 0").run("initial_election")
+    };
+    run(with_old_persister().edit(") Snapshot(", ") Discard("))
+        .passes()
+        .says("the edition of 2020");
+    run(Solution::correct()).exits(1).says("has no exported fields");
+}
+
+#[test]
 fn edition_2017_has_a_gopath_and_another_apply_msg() {
     with_old_persister()
         .without("go.mod")
