@@ -3,7 +3,7 @@
 use std::path::{Path, PathBuf};
 
 use anyhow::{Result, ensure};
-use cargo_metadata::MetadataCommand;
+use cargo_metadata::{MetadataCommand, Package};
 use lab_mutants::{Catalogue, GUIDE_FILE, guide};
 use tempfile::TempDir;
 use xshell::{Shell, cmd};
@@ -117,15 +117,14 @@ pub(crate) fn build_archive(sh: &Shell) -> Result<PathBuf> {
     Ok(archive)
 }
 
-/// Sets up the project of `docs/your-own-raft.md`, with the battery as a dependency.
-pub(crate) fn adapter(sh: &Shell) -> Result<()> {
-    let page = sh.read_file("docs/your-own-raft.md")?;
+/// Runs the battery in the project of `docs/your-own-raft.md`. `source` replaces the page's source of
+/// each of the lab's crates.
+fn try_adapter(sh: &Shell, source: &str) -> Result<()> {
     let project = root();
-    let outside = Outside::new(sh)?;
-    let Outside { sh, url, .. } = &outside;
+    let page = sh.read_file(project.join("docs/your-own-raft.md"))?;
     for file in ["Cargo.toml", "tests/battery.rs"] {
         let block = find(&format!(r"(?s)^((?:#|//) {file}\s.*?)^```"), &page)?;
-        sh.write_file(file, block.replace("\"URL\"", &format!("{url:?}")))?;
+        sh.write_file(file, block.replace("git = \"URL\"", source))?;
     }
     // The page's example must set the allocator, or no test could measure memory.
     find("global_allocator", &sh.read_file("tests/battery.rs")?)?;
@@ -136,14 +135,32 @@ pub(crate) fn adapter(sh: &Shell) -> Result<()> {
     Ok(())
 }
 
-/// Packages the crates that an adapter needs.
+pub(crate) fn adapter(sh: &Shell) -> Result<()> {
+    let outside = Outside::new(sh)?;
+    try_adapter(&outside.sh, &format!("git = {:?}", outside.url))
+}
+
+/// Packages the crates that an adapter needs, and runs the battery from these packages alone.
 pub(crate) fn package(sh: &Shell) -> Result<()> {
     let outside = Outside::new(sh)?;
     let Outside { sh, url, .. } = &outside;
     cmd!(sh, "git clone --quiet {url} clone").run()?;
-    sh.change_dir("clone");
-    let packages = MetadataCommand::new().current_dir(sh.current_dir()).no_deps().exec()?.packages;
-    let private = packages.iter().filter(|it| it.publish.as_ref().is_some_and(Vec::is_empty));
-    let excluded = private.map(|it| format!("--exclude={}", it.name));
-    Ok(cmd!(sh, "cargo package --quiet --workspace {excluded...}").run()?)
+    let clone = shell::at(sh, "clone");
+    let members = MetadataCommand::new().current_dir(clone.current_dir()).no_deps().exec()?;
+    let is_private = |package: &&Package| package.publish.as_ref().is_some_and(Vec::is_empty);
+    let (private, public): (Vec<_>, Vec<_>) = members.packages.iter().partition(is_private);
+    let excluded = private.iter().map(|it| format!("--exclude={}", it.name));
+    cmd!(clone, "cargo package --quiet --workspace --target-dir target {excluded...}").run()?;
+
+    // The unpacked packages stand in for a registry.
+    let mut config = String::from("[patch.crates-io]\n");
+    for Package { name, version, .. } in public {
+        let folder = format!("{name}-{version}");
+        cmd!(sh, "tar xzf clone/target/package/{folder}.crate").run()?;
+        config += &format!("{name} = {{ path = \"../{folder}\" }}\n");
+    }
+    sh.remove_path("clone")?;
+    let adapter = shell::at(sh, sh.create_dir("adapter")?);
+    adapter.write_file(".cargo/config.toml", config)?;
+    try_adapter(&adapter, concat!("version = \"", env!("CARGO_PKG_VERSION"), "\""))
 }
