@@ -14,7 +14,7 @@ fn a_voter_that_has_truncated_its_log_is_not_told_to_compare_logs() {
         // does.
         .edit("reply.RetryFrom = rf.lastIndex() + 1", "reply.Term, reply.RetryFrom = 0, rf.lastIndex()+1")
         .run("2X::old_requests")
-        .says("a server votes for a log that is behind")
+        .says("earlier a server votes for a candidate whose log is behind")
         .says("hint A2")
         .lacks("hint E6");
 }
