@@ -168,3 +168,16 @@ fn an_exit_is_no_pass() {
         .says("the program calls os.Exit\n  goodbye\n  at raft/exit.go:3")
         .says("skipped 2B, because no election test passes yet");
 }
+
+#[test]
+fn a_leader_that_survives_its_restart_does_not_block_an_election_of_the_test() {
+    Solution::correct()
+        .edit("Term, Vote, Base int", "Leads bool; Term, Vote, Base int")
+        .edit("durable{rf.currentTerm,", "durable{rf.role == leader, rf.currentTerm,")
+        .edit("rf.base, rf.base\n", "rf.base, rf.base\nif saved.Leads { rf.becomeLeader() }\n")
+        // With similar timeouts, a rival that is ahead stays ahead.
+        .edit("400+rand.Intn(400)", "600+rand.Intn(60)")
+        .run("conflict_costs_little --runs 5")
+        .says("a restarted server acts as a leader without an election")
+        .lacks("no leader is elected");
+}

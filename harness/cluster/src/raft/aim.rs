@@ -49,6 +49,13 @@ impl Cluster {
     /// must be able to win. The other servers crash and restart.
     pub fn make_leader(&self, server: usize) -> u64 {
         let others = self.only_candidate(server);
+        // A rival that still acts as a leader would learn the new term from a reply. It could then
+        // vote for itself first in every later term, while the test keeps it from winning.
+        let old_leaders = self.hold(move |message| {
+            message.is_request()
+                && message.called() == Some(server)
+                && matches!(message.kind(), Some(Kind::AppendEntries | Kind::InstallSnapshot))
+        });
         let leads = || self.state(server).filter(|state| state.is_leader);
         if leads().is_none() {
             self.get_ahead(server);
@@ -64,6 +71,7 @@ impl Cluster {
             self.fail_with(late.within(ELECTION_LIMIT).by(Act::Nothing(server)))
         });
         discard(others);
+        discard(old_leaders);
         state.term
     }
 
