@@ -80,3 +80,21 @@ fn a_stale_term_in_replies_does_not_take_the_hint_of_another_bug() {
         .says("hint A5")
         .lacks(" E3");
 }
+
+#[test]
+fn the_trail_shows_the_request_that_installed_a_snapshot_and_not_its_repetition() {
+    let delivery = "rf.lastApplied = rf.base; data := rf.snapshot; rf.mu.Unlock(); \
+        rf.applyCh <- ApplyMsg{SnapshotValid: true, Snapshot: data, SnapshotIndex: args.LastIncludedIndex}; \
+        rf.mu.Lock()";
+    let compact = "args.LastIncludedTerm, args.Data)";
+    Solution::correct()
+        .edit("stopped   bool", "stopped bool; applyCh chan ApplyMsg")
+        .edit("disk: disk,", "disk: disk, applyCh: applyCh,")
+        .edit("close(applyCh)", "")
+        .edit(compact, &format!("{compact}\n{delivery}"))
+        // Without this, the leader would not repeat a request that is still under way.
+        .edit("rf.busy[peer] = true", "")
+        .run("stalled_deliveries --runs 5")
+        .says("but not the snapshot")
+        .says("saved a new snapshot");
+}

@@ -157,8 +157,8 @@ pub(super) fn trigger_of(action: &ServerAction, trace: &Trace) -> Option<Trigger
 #[derive(Default)]
 struct Seen {
     term: Option<u64>,
-    /// The term of its latest leader, and the last index that it has acknowledged to that one.
-    acknowledged: (Option<u64>, Option<u64>),
+    /// The term of its latest leader, and the last index that it has accepted from that one.
+    accepted: (Option<u64>, Option<u64>),
     /// The entries that it has applied since its last snapshot or restart.
     applied_count: usize,
 }
@@ -168,7 +168,7 @@ impl Seen {
         let rpc = step.request.map_or(Rpc::Other, |call| call.rpc);
         let is_accepted = step.request.is_some_and(Call::is_accepted);
         let has_entries = rpc.last().is_some() && !rpc.is_heartbeat();
-        let is_news = has_entries && is_accepted && self.acknowledged < (rpc.term(), rpc.last());
+        let is_news = has_entries && is_accepted && self.accepted < (rpc.term(), rpc.last());
         let is_command = matches!(step.trigger, Some(Trigger::Test(_)))
             || step.request.is_some_and(|call| matches!(call.from, Party::Client(_)));
         match (state, step.action.kind) {
@@ -196,14 +196,26 @@ impl Seen {
             ActionKind::Answers(call) => {
                 let call = &trace.calls[call];
                 self.term = self.term.max(call.rpc.term());
-                if call.is_accepted() && call.rpc.last().is_some() {
-                    self.acknowledged = self.acknowledged.max((call.rpc.term(), call.rpc.last()));
+                if call.is_accepted() {
+                    self.accept(call.rpc);
                 }
             }
             ActionKind::Delivers(_) => self.applied_count += 1,
             ActionKind::Restarts | ActionKind::DeliversSnapshot(_) => self.applied_count = 0,
-            ActionKind::Saves(_) if step.is_of_snapshot() => self.applied_count = 0,
+            ActionKind::Saves(change) if step.is_of_snapshot() => {
+                self.applied_count = 0;
+                // A handler can wait so long after its save that a repetition is answered first.
+                if let (SaveChange::Snapshot, Some(request)) = (change, step.request) {
+                    self.accept(request.rpc);
+                }
+            }
             _ => {}
+        }
+    }
+
+    fn accept(&mut self, request: Rpc) {
+        if request.last().is_some() {
+            self.accepted = self.accepted.max((request.term(), request.last()));
         }
     }
 }
