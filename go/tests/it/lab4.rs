@@ -164,3 +164,16 @@ fn a_snapshot_lacks_the_configuration() {
     with_bug("kv.store = restored", "kv.store.Shards = restored.Shards", "snapshot_has_everything")
         .says("M9");
 }
+
+#[test]
+fn a_step_that_writes_nothing_does_not_get_the_changes_of_an_earlier_one() {
+    let wake = r#"if request.Kind == "query" { select { case sc.changed <- struct{}{}: default: }; return }"#;
+    let answer = r#"if request.Kind == "query" { *reply = Reply{true, sc.config(0)}; return }"#;
+    let file = "shardctrler/server.go";
+    Solution::of_lab_4()
+        .edit_in(file, "if request.Sequence <= sc", &format!("{wake}\nif request.Sequence <= sc"))
+        .edit_in(file, "case <-changed:", &format!("case <-changed:\n{answer}"))
+        .run("4A::join_leave")
+        .says("woke the handler")
+        .lacks("[1 unchanged, {Num: 1");
+}

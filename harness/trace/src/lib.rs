@@ -13,8 +13,8 @@ mod trigger;
 
 pub use lines::line_of;
 pub use recording::{
-    ActionKind, Body, Call, Entry, Gap, Operation, Prints, Purpose, Query, Recorder, SentEntry,
-    ServerAction, Thread, Trace, WaitEnd,
+    ActionKind, Body, Call, Context, Entry, Gap, Operation, Prints, Purpose, Query, Recorder,
+    SentEntry, ServerAction, Thread, Trace, WaitEnd,
 };
 pub use state::{
     Bracket, Compound, Fields, Item, Path, Section, Selection, State, StateHistory, Version, brief,

@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use lab_record::places::are_of_one_crate;
 use lab_record::{Beginning, Fact, FieldChange, Link};
-use lab_trace::{ActionKind, Section, ServerAction, Trigger, line_of};
+use lab_trace::{ActionKind, Context, Section, ServerAction, Trigger, line_of};
 use labrt_host::Place;
 
 use super::failed_run::{FailedRun, Line};
@@ -94,31 +94,31 @@ impl<'a> FailedRun<'a> {
     /// The section in which `action` has happened, or has been prepared.
     pub(super) fn section_of(&self, action: &ServerAction) -> Option<usize> {
         let context = action.context?;
-        let line = line_of(context.place);
         // When a service receives an entry, the applier may already be in its next section.
         let is_delivery =
             matches!(action.kind, ActionKind::Delivers(_) | ActionKind::DeliversSnapshot(_));
         let count = if is_delivery { context.section_count } else { usize::MAX };
-        let mut own = self.sections_of_thread(context.thread, action.at, line.as_deref());
-        let place = own.rfind(|place| *place < count)?;
-        let section = &self.trace.states.as_ref()?.sections[place];
         // If the state was read from saves, only a save has a section.
         let fits = self.has_shown_state() || matches!(action.kind, ActionKind::Saves(_));
-        (fits && section.trigger == Some(context.trigger)).then_some(place)
+        self.section_of_step(context, action.at, count).filter(|_| fits)
     }
 
-    /// The indexes of the sections that `thread` had begun by the time `at`, in the crate of
-    /// `line`.
-    pub(super) fn sections_of_thread(
+    /// The last section of the step `context`, among the first `count` of the run. `None` if the
+    /// step has written nothing by the time `at`.
+    pub(super) fn section_of_step(
         &self,
-        thread: u64,
+        context: Context,
         at: Duration,
-        line: Option<&str>,
-    ) -> impl DoubleEndedIterator<Item = usize> {
-        let is_it = move |(_, section): &(usize, &Section)| {
-            section.thread == thread && section.began <= at && self.is_in_crate_of(section, line)
-        };
-        self.sections().filter(is_it).map(|(place, _)| place)
+        count: usize,
+    ) -> Option<usize> {
+        let line = line_of(context.place);
+        let (place, section) = self.sections().rfind(|(place, section)| {
+            *place < count
+                && section.thread == context.thread
+                && section.began <= at
+                && self.is_in_crate_of(section, line.as_deref())
+        })?;
+        (section.trigger == Some(context.trigger)).then_some(place)
     }
 
     /// The section in which a service has first changed its state after its Raft had got this request.

@@ -117,13 +117,10 @@ impl<'a> FailedRun<'a> {
                     seconds(at),
                     threads[&waker.thread].name
                 );
-                let lock = line_of(waker.place);
                 // The waker may apply further entries at the same instant, so the count of sections
                 // decides, not the time.
-                let section = self
-                    .sections_of_thread(waker.thread, at, lock.as_deref())
-                    .rfind(|section| *section < waker.section_count);
-                let line = self.line_in(section, Line::passed(lock));
+                let section = self.section_of_step(waker, at, waker.section_count);
+                let line = self.line_in(section, Line::passed(line_of(waker.place)));
                 self.tell(call.to, at, text, line);
             }
             Some(WaitEnd::Timeout(place, length)) => {

@@ -13,5 +13,5 @@ mod witness;
 pub use call::{Body, Call};
 pub use prints::Prints;
 pub use recorder::{Purpose, Recorder};
-pub use threads::{Gap, Thread, WaitEnd};
+pub use threads::{Context, Gap, Thread, WaitEnd};
 pub use trace::{ActionKind, Entry, Operation, Query, SentEntry, ServerAction, Trace};

@@ -17,8 +17,11 @@ const PLACES_MAX: usize = 4;
 /// A thread at one moment.
 #[derive(Clone, Copy, Debug)]
 pub struct Context {
+    /// The number of the thread.
     pub thread: u64,
+    /// The line that it has reached.
     pub place: Place,
+    /// The reason why it runs.
     pub trigger: Trigger,
     /// The number of critical sections that had begun. It orders sections that have the same time.
     pub section_count: usize,
