@@ -152,7 +152,7 @@ pub(crate) fn package(sh: &Shell) -> Result<()> {
     let excluded = private.iter().map(|it| format!("--exclude={}", it.name));
     cmd!(clone, "cargo package --quiet --workspace --target-dir target {excluded...}").run()?;
 
-    // The unpacked packages stand in for a registry.
+    // Cargo takes the unpacked packages instead of asking a registry.
     let mut config = String::from("[patch.crates-io]\n");
     for Package { name, version, .. } in public {
         let folder = format!("{name}-{version}");
