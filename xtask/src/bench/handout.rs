@@ -85,7 +85,7 @@ fn grade(lab: &Shell, arguments: &str) -> Result<f64> {
 }
 
 pub(super) fn self_check(bench: &mut Bench<'_>) -> Result<()> {
-    compare(bench, "a student's first self-check, after `./grade.sh`", 1, |lab| {
+    compare(bench, "a student's first self-check, after `./grade.sh`", 5, |lab| {
         lab.remove_path("target/grading")?;
         cpu_seconds(lab, "./grade.sh 2A --clock virtual")?;
         grade(lab, "2A 2B --clock virtual")
@@ -100,7 +100,7 @@ fn grade_as_instructor(lab: &Shell, arguments: &str) -> Result<f64> {
 }
 
 pub(super) fn grade_2a(bench: &mut Bench<'_>) -> Result<()> {
-    compare(bench, "grade one submission, 2A", 1, |lab| grade_as_instructor(lab, "2A"))
+    compare(bench, "grade one submission, 2A", 5, |lab| grade_as_instructor(lab, "2A"))
 }
 
 pub(super) fn grade_all(bench: &mut Bench<'_>) -> Result<()> {
