@@ -26,7 +26,10 @@ use super::surroundings::Surroundings;
 use crate::disk::{DiskStatistics, Tail};
 use crate::rpc::{Handler, Request};
 
-const SEEDS: std::ops::Range<u64> = 0..16;
+const SEEDS: std::ops::Range<u64> = 0..20;
+/// The first few seeds cut the power just after an answer, where a late save loses that write. At
+/// a random crash point, it depends on the scheduling of the threads whether a write is lost.
+const AIMED_SEED_COUNT: u64 = 4;
 /// Only a broken program takes this long.
 const TIMEOUT: Duration = Duration::from_secs(60);
 
@@ -157,9 +160,10 @@ impl Life {
         (0..).take(self.servers.len()).map(|me| self.start(me)).collect()
     }
 
-    /// Appends numbers until the power fails, and returns how many were acknowledged.
-    async fn append(&self, services: &[Arc<Service>]) -> usize {
-        for (count, service) in services.iter().cycle().enumerate() {
+    /// Appends numbers until the power fails, and returns how many were acknowledged. It cuts the
+    /// power itself after `count_max` of them.
+    async fn append(&self, services: &[Arc<Service>], count_max: usize) -> usize {
+        for (count, service) in services.iter().cycle().take(count_max).enumerate() {
             let append = Operation::Append(format!("{count},"));
             let mut answer = pin!(service.operate("k".to_owned(), append));
             // Without power, the clerk would try for a long time.
@@ -176,7 +180,8 @@ impl Life {
                 return count;
             }
         }
-        unreachable!("a cycle has no end")
+        self.power.0.store(0, SeqCst);
+        count_max
     }
 
     /// Whether server 1 grants its vote. `None` if the power has failed.
@@ -194,7 +199,8 @@ fn block_on<T>(future: impl Future<Output = T>) -> T {
 fn loses_a_write(seed: u64, server_count: usize, saving: Saving) -> bool {
     let site = Site::new(server_count, saving);
     let points = ChaCha8Rng::seed_from_u64(seed).random_range(100..400) * server_count as u32;
-    let count = site.live(points, |life| block_on(life.append(&life.start_all())));
+    let count_max = if seed < AIMED_SEED_COUNT { seed as usize + 1 } else { usize::MAX };
+    let count = site.live(points, move |life| block_on(life.append(&life.start_all(), count_max)));
     let value = site.live(u32::MAX, |life| {
         block_on(life.start_all()[0].operate("k".to_owned(), Operation::Get))
     });
