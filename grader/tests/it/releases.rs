@@ -8,7 +8,8 @@ use crate::common::{Fixture, GraderOutput, grader, run, zip};
 use crate::release_files::Release;
 use crate::small_lab::{HONEST, Lab, POINTS};
 
-const RELEASES: [&str; 7] = ["0.1.0", "0.2.0", "0.3.0", "0.3.1", "0.6.0", "0.7.0", "0.8.0"];
+const RELEASES: [&str; 8] =
+    ["0.1.0", "0.2.0", "0.3.0", "0.3.1", "0.6.0", "0.7.0", "0.8.0", "0.9.0"];
 /// The releases whose stored gradings have only `ann` and `bob`. Later ones have a class on Canvas.
 const WITHOUT_ROSTER: [&str; 3] = ["0.1.0", "0.2.0", "0.3.0"];
 
@@ -210,6 +211,18 @@ fn a_scaled_column_of_0_8_0_keeps_its_scale_and_its_manual_grade() {
     assert_eq!(imported("results/gradebook.csv"), ["4101 100", "4102 0", "4103 80"]);
 }
 
+#[test]
+fn a_class_of_0_9_0_keeps_its_grades_and_its_adjustment_is_undone() {
+    let lab = lab_with("0.9.0");
+    let imported = |file: &str| lab.columns(file, &["ID", "Lab 2A (3301)"]).split_off(1);
+    lab.run(&["merge", "results", "--out", "copy"]);
+    assert_extends(&lab.read("../copy/scores.csv"), &lab.read("scores.csv"));
+    assert_eq!(imported("copy/gradebook.csv"), ["4101 13.5", "4102 0", "4103 12"]);
+
+    lab.run(&["undo", "results"]);
+    assert_eq!(imported("results/gradebook.csv"), ["4101 15", "4102 0", "4103 12"]);
+}
+
 /// Before 0.4.0, a term had only the copies of its deadlines, and their order was not stored.
 #[test]
 fn an_old_term_takes_a_further_deadline() {
@@ -271,6 +284,10 @@ fn an_old_stress_run_is_merged_and_resumed() {
             output.err
         );
 
+        // Within one release, only the same battery continues a log.
+        if release == env!("CARGO_PKG_VERSION") {
+            continue;
+        }
         let log = Release::unpack(release).read("stress/runs.jsonl");
         fs::create_dir(fixture.path("old")).expect("a folder");
         fs::write(fixture.path("old/runs.jsonl"), log.replace("re_election", "passes"))
@@ -287,6 +304,7 @@ fn an_old_stress_run_is_merged_and_resumed() {
                 "0.6.0" => "0.6.0 (98406729)",
                 "0.7.0" => "0.7.0 (2048baac)",
                 "0.8.0" => "0.8.0 (76e7b00f)",
+                "0.9.0" => "0.9.0 (6f372516)",
                 _ => "0.1.0",
             };
             let earlier = format!("; with runs of framework {version}, build ");
