@@ -101,7 +101,8 @@ pub(crate) enum GradeError {
     NoCache { folder: PathBuf, source: io::Error },
     #[error(
         "error[sandbox]: the grader can only watch runs here, and not isolate them\n  {why}\n\
-         run     the same command on another machine, or with --require-sandbox only-watched\n\
+         run     the same command on a Linux machine with Landlock, or with --sandbox only-watched \
+         if the code may read and change all your files\n\
          means   no test was run; exit code 122"
     )]
     Sandbox { why: String },

@@ -23,7 +23,7 @@ use crate::run::report::RunReport;
 use crate::run::runner::{FinishedRun, Purpose, Runner};
 use crate::run::selection::select;
 use crate::run::verdict::{Verdict, clean};
-use crate::sandbox::{Level, Sandbox};
+use crate::sandbox::Sandbox;
 use crate::students::intake::{self, Sources};
 use crate::support::print;
 use crate::support::print::{remark, some_of};
@@ -226,8 +226,7 @@ fn build_in_sandbox(
         let why = "a submission needs a battery of its own";
         return Err(GradeError::usage(why, "the same command without --battery"));
     }
-    let (sandbox, description) = Sandbox::choose(Level::Contained, args.required_sandbox()?)?;
-    remark!("sandbox: {description}");
+    let sandbox = Sandbox::for_submissions(args.sandbox, args.required_sandbox()?)?;
     let runner = Runner::open(grading.file.limits, sandbox)?;
     let workspace = &args.battery.place.workspace;
     let tests = std::slice::from_ref(&run.test);

@@ -36,13 +36,14 @@ pub(crate) fn summary(reports: &[Report]) -> Value {
         scored(line, report.score)
     };
     let first = reports.first();
+    let unprotected = reports.iter().find(|report| !report.missing_sandbox().is_empty());
     json!({
         "format": FORMAT,
         "framework_version": first.map_or(version::VERSION, |report| &report.framework_version),
         "framework_hash": first.map(|report| &report.framework_hash),
         "exit_code": worst_code(reports),
         "interrupted": reports.iter().any(|report| report.interrupted),
-        "sandbox": first.map(|report| report.sandbox),
+        "sandbox": unprotected.or(first).map(|report| report.sandbox),
         "cgroups": first.map(|report| &report.cgroups),
         "seeds": first.map(|report| &report.seeds),
         "notes": mixed::sentences(reports),

@@ -42,8 +42,11 @@ fn class(reports: &[Report]) -> Value {
             }
         }
     }
-    let mut marks: Vec<(&str, Mark)> =
-        vec![("decision", Report::explained_decisions), ("handed in", Report::lateness)];
+    let mut marks: Vec<(&str, Mark)> = vec![
+        ("decision", Report::explained_decisions),
+        ("handed in", Report::lateness),
+        ("sandbox", Report::missing_sandbox),
+    ];
     marks.retain(|(_, mark)| reports.iter().any(|report| !mark(report).is_empty()));
     let columns = Columns {
         parts,

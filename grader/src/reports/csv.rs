@@ -7,7 +7,7 @@ use crate::results::Report;
 use crate::support::text::without_formula;
 
 /// The grader's own columns, apart from those of the parts.
-const OWN: [&str; 12] = [
+const OWN: &[&str] = &[
     "submission",
     "status",
     "total",
@@ -20,6 +20,7 @@ const OWN: [&str; 12] = [
     "grader_note",
     "grader_lateness",
     "grader_decision",
+    "grader_sandbox",
 ];
 
 pub(crate) fn table(reports: &[Report]) -> String {
@@ -34,6 +35,7 @@ pub(crate) fn table(reports: &[Report]) -> String {
         ("grader_note", mixed::notes(reports)),
         ("grader_lateness", reports.iter().map(Report::lateness).collect()),
         ("grader_decision", reports.iter().map(Report::explained_decisions).collect()),
+        ("grader_sandbox", reports.iter().map(Report::missing_sandbox).collect()),
     ];
     remarks.retain(|(_, cells)| cells.iter().any(|cell| !cell.is_empty()));
 

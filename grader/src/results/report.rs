@@ -318,6 +318,14 @@ impl Report {
         self.status.has_points() && !self.is_incomplete && self.score.points_undecided == 0.0
     }
 
+    /// Says so if the submission's code has run without isolation, and is empty otherwise.
+    pub(crate) fn missing_sandbox(&self) -> String {
+        if self.sandbox == Level::OnlyWatched && self.student.is_some() && self.status.has_points() {
+            return self.sandbox.to_string();
+        }
+        String::new()
+    }
+
     /// Counts and scores the runs. You can call it again after more results.
     pub(crate) fn finish(&mut self, interrupted: bool) {
         self.interrupted = interrupted;

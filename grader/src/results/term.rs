@@ -123,6 +123,9 @@ impl Report {
             }
             return;
         }
+        if !report.missing_sandbox().is_empty() {
+            self.sandbox = report.sandbox;
+        }
         if report.has_decisions() {
             self.deadline_decisions.push((deadline.clone(), report.decision.clone()));
         }

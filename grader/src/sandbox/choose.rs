@@ -11,9 +11,26 @@ use super::process::JobProcess;
 use super::walls::{User, Walls};
 use crate::error::GradeError;
 use crate::support::files::set_mode;
+use crate::support::print::remark;
 use crate::support::scratch::Scratch;
 
 impl Sandbox {
+    /// Chooses the sandbox for other people's code, and prints it. The arguments are the flags.
+    /// Such code runs without isolation only if a flag allows that.
+    pub(crate) fn for_submissions(
+        level: Option<Level>,
+        required: Option<Required>,
+    ) -> Result<Self, GradeError> {
+        let level = level.unwrap_or(Level::Contained);
+        let implied = match level {
+            Level::Contained => Required::Contained,
+            Level::OnlyWatched => Required::OnlyWatched,
+        };
+        let (sandbox, description) = Sandbox::choose(level, required.or(Some(implied)))?;
+        remark!("sandbox: {description}");
+        Ok(sandbox)
+    }
+
     /// Returns the strongest sandbox that works on this machine and is not stronger than `at_most`,
     /// and a description of its limitations.
     ///

@@ -15,6 +15,7 @@ mod copies;
 mod corpus;
 mod deadlines;
 mod decisions;
+mod defaults;
 mod drawing;
 mod ended_early;
 mod feedback;

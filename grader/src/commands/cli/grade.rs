@@ -98,12 +98,12 @@ pub(crate) struct GradeArgs {
     #[arg(long)]
     pub(crate) autolab: bool,
 
-    /// How runs are isolated [default: `contained` for submissions, if the machine can do it, and
-    /// `only-watched` for the working tree]
+    /// How runs are isolated [default: `contained` for submissions, and `only-watched` for the
+    /// working tree]
     #[arg(long, value_enum, value_name = "LEVEL")]
     pub(crate) sandbox: Option<Level>,
 
-    /// Refuse to grade if the machine cannot isolate runs
+    /// The weakest sandbox to accept [default: for submissions, that of --sandbox]
     #[arg(long, value_enum, value_name = "LEVEL")]
     pub(crate) require_sandbox: Option<Required>,
 

@@ -11,7 +11,7 @@ use crate::error::GradeError;
 use crate::lab::points::Grading;
 use crate::results::ledger::{DEADLINES, SETTINGS, Settings};
 use crate::results::{FILE, Report, SOURCES, report};
-use crate::sandbox::Required;
+use crate::sandbox::{Level, Required};
 use crate::support::files::names_in;
 
 /// Repeats one run, prints its trace, and says whether the result is the same.
@@ -73,7 +73,11 @@ pub(crate) struct ReplayArgs {
     #[arg(long, value_name = "FILE")]
     pub(crate) picture: Option<PathBuf>,
 
-    /// Refuse to run a submission if the machine cannot isolate it
+    /// How a submission is isolated [default: contained]
+    #[arg(long, value_enum, value_name = "LEVEL")]
+    pub(crate) sandbox: Option<Level>,
+
+    /// The weakest sandbox to accept for a submission [default: that of --sandbox]
     #[arg(long, value_enum, value_name = "LEVEL")]
     pub(crate) require_sandbox: Option<Required>,
 
@@ -132,13 +136,17 @@ impl ReplayArgs {
         Ok(recall::grading(&self.battery, settings.as_ref(), &words, &mut Vec::new())?.0)
     }
 
-    /// The value of `--require-sandbox`, or else the one that the enclosing results folder
-    /// remembers.
+    /// The value of `--require-sandbox`, or else a stricter one than the default that the enclosing
+    /// results folder remembers. That folder may come from a student, so it cannot allow less.
     pub(crate) fn required_sandbox(&self) -> Result<Option<Required>, GradeError> {
         let results = self.submission().filter(|it| it.join(FILE).exists());
         let settings =
             results.map(|it| Settings::read(&it.join("..").join(SETTINGS))).transpose()?;
-        Ok(self.require_sandbox.or(settings.flatten().and_then(|it| it.flags.require_sandbox)))
+        let remembered = settings.flatten().and_then(|it| it.flags.require_sandbox);
+        if self.sandbox.is_none() && remembered == Some(Required::Namespaces) {
+            return Ok(self.require_sandbox.or(remembered));
+        }
+        Ok(self.require_sandbox)
     }
 
     /// The arguments that name tests: all except the path of the submission.

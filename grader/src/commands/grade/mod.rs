@@ -36,7 +36,7 @@ use crate::run::plan::ClockChoice;
 use crate::run::runner::Runner;
 use crate::run::seeds::Seeds;
 use crate::run::selection::select;
-use crate::sandbox::{Level, Sandbox};
+use crate::sandbox::Sandbox;
 use crate::students::roster::Roster;
 use crate::support::interrupt::interrupted;
 use crate::support::print::{self, remark, say, some_of};
@@ -133,9 +133,7 @@ fn grade_folder(args: &GradeArgs, ledger: &mut Transaction) -> Result<u8, GradeE
         let instead = "the same command without it; DIR/NAME/autolab.json has each one's line";
         return Err(GradeError::usage(why, instead));
     }
-    let (sandbox, description) =
-        Sandbox::choose(flags.sandbox.unwrap_or(Level::Contained), flags.require_sandbox)?;
-    remark!("sandbox: {description}");
+    let sandbox = Sandbox::for_submissions(flags.sandbox, flags.require_sandbox)?;
     let runner = Runner::open(plan.grading.file.limits, sandbox)?;
     let mut builder = Builder::prepare(args, &plan, groups.len(), &runner)?;
 

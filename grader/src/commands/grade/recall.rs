@@ -14,7 +14,7 @@ use crate::results::ledger::{Flags, PointsFile, Secret, Settings};
 use crate::run::plan::{ClockChoice, Plan};
 use crate::run::seeds::Seeds;
 use crate::run::selection::{select, with_named_parts};
-use crate::sandbox::Required;
+use crate::sandbox::{Level, Required};
 use crate::students::lms::Lms;
 use crate::support::digest::digest;
 use crate::support::print::remark;
@@ -210,7 +210,14 @@ impl Folder<'_> {
 /// The flags on the command line, or else those in `old`.
 pub(super) fn flags(args: &GradeArgs, old: Option<&Settings>) -> Flags {
     let old = old.map(|old| old.flags);
-    let require_sandbox = args.require_sandbox.or(old.and_then(|old| old.require_sandbox));
+    let mut old_required = old.and_then(|old| old.require_sandbox);
+    // `--sandbox` replaces a remembered requirement that contradicts it.
+    if args.sandbox == Some(Level::OnlyWatched)
+        || (args.sandbox.is_some() && old_required == Some(Required::OnlyWatched))
+    {
+        old_required = None;
+    }
+    let require_sandbox = args.require_sandbox.or(old_required);
     let may_be_weak = require_sandbox.is_none_or(|level| level == Required::OnlyWatched);
     let old_sandbox = if may_be_weak { old.and_then(|old| old.sandbox) } else { None };
     Flags {
