@@ -263,6 +263,10 @@ pub(crate) struct CargoReport {
 }
 
 impl CargoReport {
+    pub(crate) fn has_error_in_code(&self) -> bool {
+        self.errors.iter().any(|error| error.place.is_some())
+    }
+
     /// Parses one line of cargo's JSON output. The Cargo Book describes the format under "External
     /// Tools".
     pub(crate) fn add_line(&mut self, line: &str) {

@@ -150,7 +150,7 @@ impl Framework {
 
     /// Builds `sources`, and tries again if the machine may have caused a failure.
     ///
-    /// Some sources crash the compiler, or keep it busy, or cannot even be written. A slow or broken
+    /// Some sources crash the compiler, or keep it busy. A slow or broken
     /// machine looks the same. So this function builds the reference between two tries that fail. If
     /// that works, and takes a fraction of the limits, the sources are the cause.
     fn build_fairly(
@@ -161,7 +161,7 @@ impl Framework {
         let limits = self.limits();
         let first = self.build_once(sources, task, limits);
         let is_out_of_time = match &first {
-            Err(NotBuilt::ByMachine(_)) => false,
+            Err(NotBuilt::Crashed(_)) => false,
             Err(NotBuilt::DoesNotCompile(why)) if why.is_out_of_time => true,
             _ => return first,
         };
@@ -169,12 +169,15 @@ impl Framework {
             Ok(raised) if is_out_of_time && raised.cpu == limits.cpu => return first,
             Ok(raised) => raised,
             Err(NotBuilt::Interrupted) => return Err(NotBuilt::Interrupted),
-            Err(_) => return first,
+            Err(why) => {
+                let why = why.into_text();
+                return Err(NotBuilt::ByMachine(format!(
+                    "the reference does not build either: {why}"
+                )));
+            }
         };
         match self.build_once(sources, task, raised) {
-            Err(NotBuilt::ByMachine(why)) => {
-                Err(NotBuilt::DoesNotCompile(Diagnosis::of_crash(why)))
-            }
+            Err(NotBuilt::Crashed(why)) => Err(NotBuilt::DoesNotCompile(Diagnosis::of_crash(why))),
             second => second,
         }
     }

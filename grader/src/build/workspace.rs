@@ -8,6 +8,7 @@
 use std::collections::BTreeSet;
 use std::fs;
 use std::io;
+use std::io::Read;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
@@ -78,7 +79,10 @@ pub(crate) enum NotBuilt {
     DoesNotCompile(Diagnosis),
     /// The submission must not run, for example because it uses a forbidden call.
     Refused(String),
-    /// The machine failed. This says nothing about the submission.
+    /// The compiler ended or hung without naming an error. The sources or the machine may be the
+    /// cause.
+    Crashed(String),
+    /// The grader's own input or output failed. This says nothing about the submission.
     ByMachine(String),
     Interrupted,
 }
@@ -87,7 +91,7 @@ impl NotBuilt {
     pub(super) fn into_text(self) -> String {
         match self {
             NotBuilt::DoesNotCompile(why) => why.full,
-            NotBuilt::Refused(why) | NotBuilt::ByMachine(why) => why,
+            NotBuilt::Refused(why) | NotBuilt::Crashed(why) | NotBuilt::ByMachine(why) => why,
             NotBuilt::Interrupted => "interrupted".to_owned(),
         }
     }
@@ -286,6 +290,10 @@ impl Framework {
             return Err(NotBuilt::Interrupted);
         }
         let succeeded = matches!(&ended.end, RunEnd::ByItself(status) if status.success());
+        // On a full disk, the compiler and the linker report errors that have no place in the code.
+        if !succeeded && !built.has_error_in_code() {
+            check_room(&job.folder)?;
+        }
         match built.binary.take() {
             Some(path) if succeeded => {
                 let cpu = ended.used.cpu;
@@ -293,7 +301,7 @@ impl Framework {
                 Ok(Battery { object, path, libraries: built.libraries, cpu, wall })
             }
             _ if is_fault_of_machine(&built, &ended) => {
-                Err(NotBuilt::ByMachine(Diagnosis::new(built, &ended).short))
+                Err(NotBuilt::Crashed(Diagnosis::new(built, &ended).short))
             }
             _ => Err(NotBuilt::DoesNotCompile(Diagnosis::new(built, &ended))),
         }
@@ -336,7 +344,14 @@ fn build_optimised(
     Ok((battery, SharedBuild::new(target, &built.with_student_code)))
 }
 
-/// Whether the machine is the reason why nothing was built. Sources that do not compile cause
+/// Fails unless another build fits into `folder`. It writes a file, because a quota does not show
+/// in the free space.
+fn check_room(folder: &Path) -> io::Result<()> {
+    const BUILD_BYTES: u64 = 256 << 20;
+    io::copy(&mut io::repeat(1).take(BUILD_BYTES), &mut tempfile::tempfile_in(folder)?).map(drop)
+}
+
+/// Whether the machine may be the reason why nothing was built. Sources that do not compile cause
 /// errors. Sources that compile forever use up their CPU time long before the wall limit.
 fn is_fault_of_machine(built: &CargoReport, ended: &EndedRun) -> bool {
     match &ended.end {

@@ -253,7 +253,9 @@ fn build_in_sandbox(
         },
         Err(NotBuilt::DoesNotCompile(why)) => Err(not_built(&why.short)),
         Err(NotBuilt::Refused(why)) => Err(not_built(&clean(&why))),
-        Err(NotBuilt::ByMachine(why)) => Err(GradeError::CargoFailed { output: Indented(why) }),
+        Err(NotBuilt::Crashed(why) | NotBuilt::ByMachine(why)) => {
+            Err(GradeError::CargoFailed { output: Indented(why) })
+        }
         Err(NotBuilt::Interrupted) => Err(not_built("interrupted")),
     }
 }

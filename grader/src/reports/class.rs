@@ -30,7 +30,7 @@ pub(crate) fn summary(reports: &[Report]) -> Value {
             "parts": parts.collect::<Vec<_>>(),
             "roster": roster.collect::<Value>(),
             "percent_off": report.late.map(|late| late.percent_off),
-            "points_final": report.shown_points(),
+            "points_final": report.final_cell(),
             "decision": report.explained_decisions(),
         });
         scored(line, report.score)

@@ -53,10 +53,11 @@ pub(crate) fn table(reports: &[Report]) -> String {
     for (at, report) in reports.iter().enumerate() {
         let score = report.score;
         let mut cells = vec![report.submission.clone(), report.status.name().to_owned()];
-        let points = |name| report.part(name).map(|part| number(part.score.points));
+        let known = |points| if report.status.is_open() { String::new() } else { number(points) };
+        let points = |name| report.part(name).map(|part| known(part.score.points));
         cells.extend(parts.iter().map(|name| points(name).unwrap_or_default()));
         cells.extend([
-            number(score.points),
+            known(score.points),
             score.points_max.to_string(),
             number(score.points_undecided),
             report.message.lines().next().unwrap_or_default().to_owned(),
@@ -66,7 +67,7 @@ pub(crate) fn table(reports: &[Report]) -> String {
             let percent_off = report.late.map(|late| late.percent_off.to_string());
             cells.extend([
                 percent_off.unwrap_or_default(),
-                report.shown_points().map(number).unwrap_or_default(),
+                report.final_cell().map(number).unwrap_or_default(),
             ]);
         }
         cells.extend(remarks.iter().map(|(_, column)| column[at].clone()));

@@ -50,6 +50,12 @@ impl Report {
         (!self.decision.is_excused()).then(|| self.final_points())
     }
 
+    /// The final points for a table that a script reads. `None` if they are not known.
+    pub(crate) fn final_cell(&self) -> Option<f64> {
+        let is_unknown = self.status.is_open() && !self.decision.is_fixed();
+        if is_unknown { None } else { self.shown_points() }
+    }
+
     /// The final points as text, or [`EXCUSED`]. `None` if the student has no grade, or none yet.
     pub(crate) fn grade(&self) -> Option<String> {
         let is_adjusted = self.decision.grade.is_some() && self.status == Status::NotSubmitted;

@@ -32,6 +32,11 @@ impl Status {
         matches!(self, Status::Graded | Status::DoesNotCompile | Status::Refused)
     }
 
+    /// Whether the points are unknown, so that a table must not show 0.
+    pub(crate) fn is_open(self) -> bool {
+        matches!(self, Status::NotBegun | Status::NotGraded | Status::NotMatched)
+    }
+
     /// Whether there is a student, but no submission.
     pub(crate) fn is_absent(self) -> bool {
         matches!(self, Status::NotSubmitted | Status::NotMatched)

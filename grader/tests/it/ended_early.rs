@@ -43,7 +43,7 @@ fn a_submission_that_was_not_built_before_ctrl_c_is_not_graded() {
     assert_eq!(output.status.code(), Some(130));
     let table = String::from_utf8(output.stdout).expect("text");
     assert!(table.contains("\n  ann         not graded  ? / 10"), "{table}");
-    assert!(lab.read("scores.csv").contains("ann,not graded,0,0,10,10,\"incomplete"));
+    assert!(lab.read("scores.csv").contains("ann,not graded,,,10,10,\"incomplete"));
     assert_eq!(lab.json("summary.json")["submissions"][0]["status"], "not_begun");
     assert!(lab.read("ann/report.md").contains("None of its tests has run yet."));
 

@@ -19,6 +19,7 @@ mod defaults;
 mod drawing;
 mod ended_early;
 mod feedback;
+mod full_disk;
 mod handout;
 mod handout_contents;
 mod handout_update;

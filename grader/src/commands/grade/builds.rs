@@ -189,6 +189,8 @@ fn check_builder(
             Err(wrong(what, format!("{}\n{}", why.short, why.full)))
         }
         Err(NotBuilt::Refused(why)) => Err(wrong("its own reference is refused", why)),
-        Err(NotBuilt::ByMachine(why)) => Err(wrong("its own reference cannot be built", why)),
+        Err(NotBuilt::Crashed(why) | NotBuilt::ByMachine(why)) => {
+            Err(wrong("its own reference cannot be built", why))
+        }
     }
 }

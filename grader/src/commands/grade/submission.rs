@@ -220,7 +220,9 @@ impl Submission {
                 self.end(Status::DoesNotCompile, why.short);
             }
             Err(NotBuilt::Refused(why)) => self.end(Status::Refused, clean(&why)),
-            Err(NotBuilt::ByMachine(why)) => self.end(Status::NotGraded, why),
+            Err(NotBuilt::Crashed(why) | NotBuilt::ByMachine(why)) => {
+                self.end(Status::NotGraded, why)
+            }
             Err(NotBuilt::Interrupted) => {}
         }
         self.write();

@@ -125,7 +125,9 @@ impl Bench<'_> {
         match self.copies.build(&needed, self.runner) {
             Ok(battery) => Ok(Ok(battery)),
             Err(NotBuilt::DoesNotCompile(why)) => Ok(Err(why.full)),
-            Err(NotBuilt::ByMachine(why) | NotBuilt::Refused(why)) => Err(not_built(why)),
+            Err(NotBuilt::Crashed(why) | NotBuilt::ByMachine(why) | NotBuilt::Refused(why)) => {
+                Err(not_built(why))
+            }
             Err(NotBuilt::Interrupted) => Err(not_built("it was interrupted".to_owned())),
         }
     }
