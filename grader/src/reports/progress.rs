@@ -28,6 +28,8 @@ pub(crate) struct Progress {
     told: BTreeSet<String>,
     bar: Option<ProgressBar>,
     next_line: Instant,
+    /// What follows the planned runs.
+    pub(crate) goal: &'static str,
 }
 
 impl Progress {
@@ -42,6 +44,7 @@ impl Progress {
             told: BTreeSet::new(),
             bar: std::io::stderr().is_terminal().then(|| bar(planned)),
             next_line: began + FIRST_LINE,
+            goal: "the end",
         }
     }
 
@@ -83,7 +86,7 @@ impl Progress {
     fn describe(&self) -> String {
         let seconds = self.began.elapsed().as_secs_f64();
         let rate = self.finished as f64 / seconds.max(1e-3);
-        let left = self.left.map_or(String::new(), |left| until("the end", left));
+        let left = self.left.map_or(String::new(), |left| until(self.goal, left));
         format!(
             "{rate:.0} runs a second, {} not passed, {seconds:.0} s{left}",
             thousands(self.not_passed)

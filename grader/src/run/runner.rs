@@ -121,10 +121,14 @@ impl Runner {
         }
         if run.clock == Clock::Real {
             // Real-clock runs come last, and need the file descriptors that the idle series hold.
-            let idle = std::mem::take(&mut *self.idle.lock());
-            drop(idle);
+            self.end_idle_processes();
         }
         self.make_by_order(battery, run, &order)
+    }
+
+    pub(crate) fn end_idle_processes(&self) {
+        let idle = std::mem::take(&mut *self.idle.lock());
+        drop(idle);
     }
 
     /// Like `make`, but never in a series. Only such a run has its printed output in the result.

@@ -52,3 +52,11 @@ fn correct_code_never_gets_zero_for_lack_of_room() {
     assert!(output.err.contains("No space left"), "{}", output.err);
     assert!(output.code == 121 && !lab.folder.path().join("results/scores.csv").exists());
 }
+
+#[test]
+fn a_class_needs_no_more_room_than_two_batteries() {
+    let lab = class();
+    let Some(output) = grade_with_room(&lab, 5 * battery_bytes(&lab) / 2) else { return };
+    let totals = lab.columns("results/scores.csv", &["total"]);
+    assert_eq!(totals, ["0", "10", "10", "10", "10", "10"], "{}", output.err);
+}

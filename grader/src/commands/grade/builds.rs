@@ -1,6 +1,9 @@
-//! Builds the batteries of all submissions of a grading.
+//! Builds the batteries of submissions.
 
+use std::fs;
+use std::path::PathBuf;
 use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Instant;
 
 use super::effort;
@@ -19,6 +22,7 @@ use crate::run::pool::in_parallel;
 use crate::run::runner::Runner;
 use crate::run::verdict::clean;
 use crate::students::intake::Sources;
+use crate::support::files::set_mode;
 use crate::support::interrupt::interrupted;
 use crate::support::print::remark;
 
@@ -30,6 +34,8 @@ pub(super) struct Builder<'a> {
     optimisation: Optimisation,
     plan: &'a Plan,
     runner: &'a Runner,
+    /// Whether the reference was built after a failed build, to show that builds work at all.
+    is_checked: AtomicBool,
 }
 
 impl<'a> Builder<'a> {
@@ -50,15 +56,20 @@ impl<'a> Builder<'a> {
             optimisation: effort::optimisation(args.profile, &runs),
             plan,
             runner,
+            is_checked: AtomicBool::new(false),
         })
     }
 
-    /// Builds all submissions that need a battery, and returns their number.
-    pub(super) fn build(&self, submissions: &mut [Submission]) -> Result<usize, GradeError> {
+    /// The folder of the batteries.
+    pub(super) fn folder(&self) -> PathBuf {
+        self.runner.scratch().join("batteries")
+    }
+
+    /// Prints the warnings that apply to the builds of `submissions`.
+    pub(super) fn warn(&self, submissions: &[Submission]) -> Result<(), GradeError> {
         let tasks = tasks(submissions, Submission::needs_battery);
-        let count = tasks.len();
-        if count == 0 {
-            return Ok(0); // the logs already have all runs
+        if tasks.is_empty() {
+            return Ok(());
         }
         for sentence in self.framework.broken_bans()? {
             remark!("warning {sentence}");
@@ -70,7 +81,20 @@ impl<'a> Builder<'a> {
                 .iter()
                 .for_each(|it| remark!("warning {}", clean(it)));
         }
+        Ok(())
+    }
+
+    /// Builds the submissions that need a battery, and returns their number.
+    pub(super) fn build(&self, submissions: &mut [Submission]) -> Result<usize, GradeError> {
+        let tasks = tasks(submissions, Submission::needs_battery);
+        let count = tasks.len();
+        if count == 0 || interrupted() {
+            return Ok(0);
+        }
         remark!("build   {count} of the submissions");
+        let folder = self.folder();
+        let made = fs::create_dir_all(&folder).and_then(|()| set_mode(&folder, 0o711));
+        made.map_err(GradeError::not_written(folder))?;
         self.build_each(tasks, submissions)?;
         Ok(count)
     }
@@ -82,14 +106,16 @@ impl<'a> Builder<'a> {
         remark!(
             "build   {which} again, optimised, because a run may have been too slow without that"
         );
-        self.optimisation = Optimisation::Full;
+        let usual = std::mem::replace(&mut self.optimisation, Optimisation::Full);
         if self.framework.base() != Base::Optimised {
             let root = &self.framework.root;
             let Plan { grading, tests, .. } = self.plan;
             self.framework =
                 build::for_submissions(root, grading, tests, Base::Optimised, self.runner)?;
         }
-        self.build_each(tasks, submissions)
+        let built = self.build_each(tasks, submissions);
+        self.optimisation = usual;
+        built
     }
 
     fn speed(&self) -> Speed {
@@ -104,18 +130,16 @@ impl<'a> Builder<'a> {
         tasks: Vec<Task>,
         submissions: &mut [Submission],
     ) -> Result<(), GradeError> {
-        let Builder { ref framework, optimisation, plan, runner } = *self;
+        let Builder { ref framework, optimisation, plan, runner, .. } = *self;
         let count = tasks.len();
         let speed = self.speed();
-        // If a submission cannot be built, the reference shows whether the submission is the cause.
-        let mut is_builder_checked = false;
         let mut trouble = None;
         let began = Instant::now();
         let mut built_count = 0;
         let build = |(index, sources): Task| {
             // Each speed gets its own folder, because a process of the slower battery may still be
             // running.
-            let home = &runner.scratch().join(format!("battery-{index}-{speed:?}"));
+            let home = &self.folder().join(format!("{index}-{speed:?}"));
             let began = Instant::now();
             let task = BuildTask { home, runner, optimisation };
             let result = (!interrupted()).then(|| framework.build_what_compiles(&sources, task))?;
@@ -127,13 +151,9 @@ impl<'a> Builder<'a> {
             build,
             |(index, result, took)| {
                 let has_errors = !result.as_ref().is_ok_and(|built| built.left_out.is_empty());
-                if has_errors && !is_builder_checked {
-                    is_builder_checked = true;
-                    let task = BuildTask {
-                        home: &runner.scratch().join("reference"),
-                        runner,
-                        optimisation,
-                    };
+                if has_errors && !self.is_checked.swap(true, Ordering::Relaxed) {
+                    let home = &self.folder().join("reference");
+                    let task = BuildTask { home, runner, optimisation };
                     trouble =
                         check_builder(framework, task, submissions[index].sources.as_deref()).err();
                 }

@@ -1,9 +1,11 @@
 //! Grades the working tree, or all submissions of a folder in parallel. A misbehaving submission
 //! does not stop the grading.
 //!
-//! The grader builds everything, does the runs under the virtual clock, and then those under the
-//! real clock. So nothing else competes for the machine while wall-clock time limits apply.
+//! The grader builds a batch of submissions, does their runs under the virtual clock, and then those
+//! under the real clock. So nothing else competes for the machine while wall-clock time limits
+//! apply.
 
+mod batches;
 mod builds;
 mod changes;
 mod copies;
@@ -43,7 +45,7 @@ use crate::support::print::{self, remark, say, some_of};
 use builds::Builder;
 use changes::Graded;
 use groups::{Group, sent_names};
-use runs::{make_runs, make_runs_with};
+use runs::make_runs;
 use setting::Setting;
 use submission::Submission;
 
@@ -230,13 +232,11 @@ fn grade_groups<'a>(
             changes::tell_old_lateness(&places);
         }
     }
-    let built_count = builder.build(&mut submissions)?;
-    make_runs_with(&mut submissions, plan, runner, |all| builder.optimise(all))?;
+    builder.warn(&submissions)?;
+    let built_count = batches::grade(&mut submissions, plan, builder, runner)?;
 
     let mut students = Vec::new();
-    for ((mut submission, group), (entry, place)) in submissions.into_iter().zip(groups).zip(places)
-    {
-        submission.trouble.take().map_or(Ok(()), Err)?;
+    for ((submission, group), (entry, place)) in submissions.into_iter().zip(groups).zip(places) {
         for entry in &group.others {
             let (report, place) = submission.share(&place, entry, setting)?;
             students.push(Graded { entry, report, place });

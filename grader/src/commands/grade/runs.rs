@@ -37,21 +37,24 @@ pub(crate) fn make_runs(
     plan: &Plan,
     runner: &Runner,
 ) -> Result<(), GradeError> {
-    make_runs_with(submissions, plan, runner, |_| Ok(()))
+    make_runs_with(submissions, plan, runner, "the end", |_| Ok(()))
 }
 
 /// Like [`make_runs`], but the batteries may be built with little optimisation. `optimise` must
-/// give a faster battery to each submission that is marked `Speed::TooSlow`.
+/// give a faster battery to each submission that is marked `Speed::TooSlow`. `goal` says what
+/// follows these runs.
 pub(super) fn make_runs_with(
     submissions: &mut [Submission],
     plan: &Plan,
     runner: &Runner,
+    goal: &'static str,
     mut optimise: impl FnMut(&mut [Submission]) -> Result<(), GradeError>,
 ) -> Result<(), GradeError> {
     let mut batteries: Vec<_> =
         submissions.iter_mut().map(|submission| submission.battery.take()).collect();
     let open_count = submissions.iter().map(|submission| submission.open.len() as u64).sum();
     let mut progress = Progress::start(Some(open_count));
+    progress.goal = goal;
     let ended = [Clock::Virtual, Clock::Real].into_iter().try_for_each(|clock| {
         run_under(clock, submissions, &batteries, plan, runner, &mut progress)?;
         if interrupted() || submissions.iter().all(|it| it.speed != Speed::TooSlow) {
