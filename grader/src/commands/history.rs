@@ -26,7 +26,7 @@ pub(crate) fn history(args: &HistoryArgs) -> Result<u8, GradeError> {
         remembered.extend(settings.described());
         remembered.push(("--grading", settings.points.path));
         remembered.extend(settings.hidden.map(|path| ("--hidden", path)));
-        remembered.extend(settings.secret.map(|secret| ("--secret", secret.path)));
+        remembered.extend(settings.secret.and_then(|secret| Some(("--secret", secret.path?))));
     }
     remembered.extend(Roster::kept_at(&folder.join(ROSTER))?.map(|it| ("the roster", it.kind())));
     let column = std::fs::read_to_string(folder.join(COLUMN)).ok();

@@ -320,7 +320,8 @@ impl Report {
 
     /// Says so if the submission's code has run without isolation, and is empty otherwise.
     pub(crate) fn missing_sandbox(&self) -> String {
-        if self.sandbox == Level::OnlyWatched && self.student.is_some() && self.status.has_points() {
+        if self.sandbox == Level::OnlyWatched && self.student.is_some() && self.status.has_points()
+        {
             return self.sandbox.to_string();
         }
         String::new()

@@ -1,14 +1,23 @@
 //! The plan for each submission: which runs it gets, and how many run at once.
 
+use std::collections::BTreeMap;
 use std::num::NonZeroU32;
+use std::ops::Range;
 use std::time::Duration;
 
 use clap::ValueEnum;
 use lab_record::Clock;
 use serde::{Deserialize, Serialize};
 
-use super::seeds::Seeds;
+use super::seeds::{SeedSource, Seeds};
 use crate::lab::points::{Grading, PerClock};
+use crate::lab::student_crates;
+use crate::students::intake::Sources;
+use crate::support::digest::digest;
+use crate::support::tokens::tokens;
+
+/// For each test of a plan, the text from which one submission's secret seeds are derived.
+pub(crate) type SeedKeys = BTreeMap<String, String>;
 
 /// One test with one seed under one clock.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
@@ -73,22 +82,39 @@ pub(crate) fn default_parallel_runs() -> PerClock<usize> {
 }
 
 impl Plan {
-    /// All runs of a submission, under the virtual clock in the order of the points file. Under the
-    /// real clock, the longest tests come first.
-    pub(crate) fn runs_of(&self, submission: &str) -> Vec<Run> {
+    /// What decides the secret seeds of each test for the submission `name`.
+    pub(crate) fn seed_keys(&self, name: &str, sources: Option<&Sources>) -> SeedKeys {
+        let (Seeds::Secret(_, SeedSource::Code), Some(sources)) = (&self.seeds, sources) else {
+            return self.tests.iter().map(|test| (test.clone(), name.to_owned())).collect();
+        };
+        let crates = Vec::from_iter(student_crates::names().map(|it| (it, code_hash(sources, it))));
+        let key = |test: &String| {
+            let tested = crates.iter().filter(|(krate, _)| self.grading.can_run(test, krate));
+            (test.clone(), tested.map(|(_, hash)| hash.as_str()).collect())
+        };
+        self.tests.iter().map(key).collect()
+    }
+
+    /// The first runs of a submission, under the virtual clock in the order of the points file.
+    /// Under the real clock, the longest tests come first.
+    pub(crate) fn runs_of(&self, keys: &SeedKeys) -> Vec<Run> {
         let mut by_length: Vec<&String> = self.tests.iter().collect();
         let time = |test: &&String| self.grading.test(test).map(|test| test.real_time);
         by_length.sort_by_key(|test| std::cmp::Reverse(time(test)));
         let tests = self.tests.iter().map(|test| (Clock::Virtual, test));
         let tests = tests.chain(by_length.into_iter().map(|test| (Clock::Real, test)));
-        let runs = tests.flat_map(|(clock, test)| {
-            (0..self.count(test, clock)).map(move |number| Run {
-                test: test.clone(),
-                clock,
-                seed: self.seeds.seed(submission, test, clock, number),
-            })
-        });
-        runs.collect()
+        tests
+            .flat_map(|(clock, test)| self.runs(keys, test, clock, 0..self.count(test, clock)))
+            .collect()
+    }
+
+    fn runs(&self, keys: &SeedKeys, test: &str, clock: Clock, numbers: Range<u64>) -> Vec<Run> {
+        let run = |number| Run {
+            test: test.to_owned(),
+            clock,
+            seed: self.seeds.seed(&keys[test], test, clock, number),
+        };
+        numbers.map(run).collect()
     }
 
     /// The time that `run` adds to a grading, if it is under the real clock. Several run at once.
@@ -111,4 +137,15 @@ impl Plan {
         };
         count.get().into()
     }
+}
+
+/// A hash of the code in one crate. Comments, layout and line endings do not change it.
+fn code_hash(sources: &Sources, krate: &str) -> String {
+    let code = |text: &String| {
+        let text = text.trim_start_matches('\u{feff}').replace("\r\n", "\n");
+        Vec::from_iter(tokens(&text).map(|(_, word)| word)).join(" ")
+    };
+    let own = sources.only(|other| other == krate);
+    let files = Vec::from_iter(own.files.iter().map(|(name, text)| (name, code(text))));
+    digest(files.iter().map(|(name, code)| (name.as_str(), code.as_bytes())))
 }

@@ -1,11 +1,12 @@
 //! Seeds that nobody knows before the grading, and that everybody can check after it.
 //!
-//! A keyed hash makes the seed of a run from the instructor's secret, the submission, the test, the
-//! clock and the number of the run. So each submission gets schedules of its own, a student cannot
-//! prepare for them, and a second grading has the same runs.
+//! A keyed hash makes the seed of a run from a secret, the code under test, the test, the clock and
+//! the number of the run. So the same code gets the same runs, and the seeds in a report say nothing
+//! about those of any other code.
 
 use hmac_sha256::HMAC;
 use lab_record::Clock;
+use serde::{Deserialize, Serialize};
 
 use crate::support::digest::digest;
 
@@ -14,7 +15,17 @@ pub(crate) enum Seeds {
     /// Everybody knows the seeds: they start with this one.
     Counted(u64),
     /// Only those who have the secret know the seeds.
-    Secret(Vec<u8>),
+    Secret(Vec<u8>, SeedSource),
+}
+
+/// What decides the seeds of a submission, together with the secret.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "lowercase")]
+pub(crate) enum SeedSource {
+    /// The student's name. This is for results folders whose settings do not state a source.
+    #[default]
+    Name,
+    Code,
 }
 
 /// The number of bits in a secret seed. It is small enough for programs that read JSON numbers as
@@ -22,11 +33,11 @@ pub(crate) enum Seeds {
 const BITS: u32 = 48;
 
 impl Seeds {
-    /// The seed of one run of a submission.
+    /// The seed of one run. `submission` is the name or the hash of the code, as [`SeedSource`] says.
     pub(crate) fn seed(&self, submission: &str, test: &str, clock: Clock, number: u64) -> u64 {
         let secret = match self {
             Seeds::Counted(first) => return first.wrapping_add(number),
-            Seeds::Secret(secret) => secret,
+            Seeds::Secret(secret, _) => secret,
         };
         let mut hash = HMAC::new(secret);
         for part in [submission, test, clock.name()] {
@@ -44,17 +55,22 @@ impl Seeds {
     pub(crate) fn name(&self) -> &'static str {
         match self {
             Seeds::Counted(_) => "counted",
-            Seeds::Secret(_) => "secret",
+            Seeds::Secret(..) => "secret",
         }
     }
 
     /// A hash that shows whether two gradings used the same secret, and does not reveal it.
     pub(crate) fn fingerprint(&self) -> String {
         match self {
-            Seeds::Counted(_) => self.name().to_owned(),
-            Seeds::Secret(secret) => digest([("secret", secret.as_slice())]),
+            Seeds::Counted(1) => self.name().to_owned(),
+            Seeds::Counted(first) => format!("counted from {first}"),
+            Seeds::Secret(secret, _) => fingerprint(secret),
         }
     }
+}
+
+pub(crate) fn fingerprint(secret: &[u8]) -> String {
+    digest([("secret", secret)])
 }
 
 #[cfg(test)]
@@ -65,7 +81,7 @@ mod tests {
 
     #[test]
     fn a_secret_gives_the_same_seeds_again_and_others_to_others() {
-        let seeds = Seeds::Secret(b"abc".to_vec());
+        let seeds = Seeds::Secret(b"abc".to_vec(), SeedSource::Name);
         let seed = |submission, test, clock, number| seeds.seed(submission, test, clock, number);
         let all: BTreeSet<u64> = [
             seed("ann", "2A::x", Clock::Virtual, 0),
@@ -73,7 +89,12 @@ mod tests {
             seed("ann", "2A::y", Clock::Virtual, 0),
             seed("ann", "2A::x", Clock::Real, 0),
             seed("ann", "2A::x", Clock::Virtual, 1),
-            Seeds::Secret(b"abd".to_vec()).seed("ann", "2A::x", Clock::Virtual, 0),
+            Seeds::Secret(b"abd".to_vec(), SeedSource::Name).seed(
+                "ann",
+                "2A::x",
+                Clock::Virtual,
+                0,
+            ),
         ]
         .into();
         assert_eq!(all.len(), 6, "every part of the name changes the seed: {all:?}");

@@ -45,6 +45,13 @@ pub(crate) fn copy_file(from: &Path, to: &Path) -> io::Result<()> {
     fs::File::options().write(true).open(to)?.set_modified(time)
 }
 
+/// The absolute path as text, without links if the file exists.
+pub(crate) fn absolute(path: &Path) -> String {
+    let path =
+        path.canonicalize().or_else(|_| std::path::absolute(path)).unwrap_or(path.to_owned());
+    path.to_string_lossy().into_owned()
+}
+
 pub(crate) fn set_mode(path: &Path, mode: u32) -> io::Result<()> {
     fs::set_permissions(path, fs::Permissions::from_mode(mode))
 }

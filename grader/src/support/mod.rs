@@ -9,3 +9,4 @@ pub(crate) mod print;
 pub(crate) mod scratch;
 pub(crate) mod sync;
 pub(crate) mod text;
+pub(crate) mod tokens;

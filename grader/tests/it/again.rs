@@ -72,8 +72,8 @@ fn a_test_that_got_no_more_runs_is_complete_when_its_log_is_read_again() {
 fn a_merge_names_what_is_missing_and_can_write_into_a_share() {
     let lab = Lab::new();
     ["ann", "bob"].iter().for_each(|name| lab.submit(name, GOOD));
-    lab.grade(&["--shard", "1/2"]);
-    lab.grade_to("second", &["--shard", "2/2"]);
+    lab.grade(&["--shard", "1/2", "--seed", "1"]);
+    lab.grade_to("second", &["--shard", "2/2", "--seed", "1"]);
     let merge = |shares: &[&str]| {
         let mut merge = grader();
         merge.current_dir(&lab.folder).args(["merge", "--out", "results"]).args(shares);
@@ -100,7 +100,7 @@ fn a_job_of_an_array_grades_its_share_or_the_submission_that_it_names() {
     for (submissions, graded) in
         [("submissions", [false, true]), ("submissions/ann", [true, false])]
     {
-        let mut job = lab.command(submissions, "results", &[]);
+        let mut job = lab.command(submissions, "results", &["--seed", "1"]);
         job.env("CI_NODE_INDEX", "2").env("CI_NODE_TOTAL", "2");
         let output = run(job);
         assert_eq!(["ann", "bob"].map(|name| output.out.contains(name)), graded, "{}", output.err);
@@ -111,8 +111,8 @@ fn a_job_of_an_array_grades_its_share_or_the_submission_that_it_names() {
 fn a_second_merge_keeps_what_was_graded_in_its_folder() {
     let lab = Lab::new();
     ["ann", "bob"].iter().for_each(|name| lab.submit(name, "pub fn make() {"));
-    lab.grade_to("first", &["--shard", "1/2"]);
-    lab.grade_to("second", &["--shard", "2/2"]);
+    lab.grade_to("first", &["--shard", "1/2", "--seed", "1"]);
+    lab.grade_to("second", &["--shard", "2/2", "--seed", "1"]);
     let merge = || {
         let mut merge = grader();
         merge.current_dir(&lab.folder).args(["merge", "first", "second", "--out", "results"]);
@@ -123,7 +123,7 @@ fn a_second_merge_keeps_what_was_graded_in_its_folder() {
     // Ann is graded again in the merged folder, and Bob in his shard. Cleo is in no shard.
     ["ann", "bob", "cleo"].iter().for_each(|name| lab.submit(name, GOOD));
     run(lab.command("submissions/ann", "results", &[]));
-    run(lab.command("submissions/bob", "second", &["--shard", "2/2"]));
+    run(lab.command("submissions/bob", "second", &["--shard", "2/2", "--seed", "1"]));
     run(lab.command("submissions/cleo", "results", &[]));
     let output = merge();
     assert_eq!(lab.read("scores.csv").matches(",graded,").count(), 3, "{}", lab.read("scores.csv"));

@@ -44,6 +44,7 @@ mod rewrites;
 mod roster;
 mod sandbox;
 mod scale;
+mod seeds;
 mod senders;
 mod services;
 mod settings;

@@ -130,7 +130,7 @@ fn a_submission_is_replayed_from_its_files_or_its_results_in_the_sandbox() {
     );
     lab.submit("ann", &writes);
     lab.submit("bob", HONEST);
-    lab.grade(&[]);
+    lab.grade(&["--seed", "1"]);
     for text in [
         &["results/ann"][..],
         &["2A::passes", "--seed", "9", "submissions/ann"],

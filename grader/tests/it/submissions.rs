@@ -240,7 +240,7 @@ fn a_second_grading_only_does_the_missing_runs() {
     lab.grade(&["--secret", "secret"]);
     let ann = seeds(&lab.json("ann/grading.json"));
     let bob = seeds(&lab.json("bob/grading.json"));
-    assert!(ann != with_secret && ann != bob, "seeds of {with_secret:?}, {ann:?}, {bob:?}");
+    assert!(ann != with_secret && ann == bob, "seeds of {with_secret:?}, {ann:?}, {bob:?}");
 }
 
 #[test]
@@ -264,9 +264,10 @@ fn shares_of_a_class_are_merged_to_what_one_machine_finds() {
         lab.submit(name, HONEST);
     }
     lab.submit("dan", "pub fn make() -> bool {");
-    assert_eq!(lab.grade(&[]).code, 1, "one does not compile");
+    assert_eq!(lab.grade(&["--seed", "1"]).code, 1, "one does not compile");
     for share in ["1/2", "2/2"] {
-        let output = lab.grade_to(&format!("part-{}", &share[..1]), &["--shard", share]);
+        let output =
+            lab.grade_to(&format!("part-{}", &share[..1]), &["--shard", share, "--seed", "1"]);
         assert_eq!(output.code, if share == "1/2" { 0 } else { 1 }, "{}", output.err);
     }
     let names = |folder: &str| {
@@ -355,7 +356,7 @@ fn every_format_has_the_same_result() {
     assert!(report.contains("Framework 0."), "{report}");
     let summary = lab.json("summary.json");
     assert_eq!(summary["submissions"][0]["submission"], "ann");
-    assert_eq!(summary["seeds"], "counted");
+    assert_eq!(summary["seeds"], "secret");
     let documented = documented_after("The fields of `summary.json`");
     assert_eq!(json_paths(&summary), documented, "left the file, right docs/formats.md");
 }

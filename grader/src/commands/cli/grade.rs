@@ -23,9 +23,10 @@ pub(crate) struct GradeArgs {
     #[arg(long, value_enum)]
     pub(crate) clock: Option<ClockChoice>,
 
-    /// The first seed. Further runs of a test use the next seeds
-    #[arg(long, value_name = "N", default_value_t = 1)]
-    pub(crate) seed: u64,
+    /// Use public seeds: N for the first run of a test, and the next numbers for further runs
+    /// [default: 1; with --out, secret seeds]
+    #[arg(long, value_name = "N", conflicts_with = "secret")]
+    pub(crate) seed: Option<u64>,
 
     /// How many runs each test has under the chosen clock; with both clocks, under the virtual one
     /// [default: from tests/grading.toml]
@@ -52,16 +53,16 @@ pub(crate) struct GradeArgs {
     /// Grade submissions. The first argument is a submission, a folder with several, or the
     /// download of a learning platform. A submission is a folder, .tar.gz, .tgz, .tar or .zip.
     /// DIR gets the results, and remembers the parts and each flag that affects a grade or the sandbox
-    #[arg(long, value_name = "DIR", conflicts_with_all = ["json", "seed", "battery"])]
+    #[arg(long, value_name = "DIR", conflicts_with_all = ["json", "battery"])]
     pub(crate) out: Option<PathBuf>,
 
-    /// Draw seeds from the secret in FILE; they are different for each submission
+    /// Derive the seeds from the secret in FILE and the graded code [default: a secret that the folder
+    /// of results makes]
     #[arg(long, value_name = "FILE", requires = "out")]
     pub(crate) secret: Option<PathBuf>,
 
-    /// Name the secret seeds in Gradescope's results.json too. This is safe if each upload is
-    /// graded under a new name
-    #[arg(long, requires = "secret")]
+    /// Name the secret seeds in Gradescope's results.json too
+    #[arg(long, requires = "out")]
     pub(crate) show_seeds: bool,
 
     /// The list of the students: the gradebook that your learning platform exports, or a table whose first

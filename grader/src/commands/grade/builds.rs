@@ -47,7 +47,7 @@ impl<'a> Builder<'a> {
         runner: &'a Runner,
     ) -> Result<Self, GradeError> {
         let workspace = &args.battery.place.workspace;
-        let runs = plan.runs_of("");
+        let runs = plan.runs_of(&plan.seed_keys("", None));
         let base = effort::base(args.profile, workspace, count * runs.len());
         let framework =
             build::for_submissions(workspace, &plan.grading, &plan.tests, base, runner)?;

@@ -12,6 +12,7 @@ use rustc_lexer::TokenKind;
 use crate::build::workspace::sources_in;
 use crate::lab::student_crates::{self, STANDALONE};
 use crate::students::intake::Sources;
+use crate::support::tokens::tokens;
 
 /// The number of tokens in a run. That is about two or three statements.
 const SEQUENCE_LENGTH: usize = 20;
@@ -70,27 +71,24 @@ fn runs(sources: &Sources, krate: &str) -> HashSet<u64> {
     };
     let mut runs = HashSet::new();
     for text in sources.only(|other| other == krate).files.values() {
-        runs.extend(tokens(text).windows(SEQUENCE_LENGTH).map(hash));
+        runs.extend(normalised(text).windows(SEQUENCE_LENGTH).map(hash));
     }
     runs
 }
 
-fn tokens(text: &str) -> Vec<&str> {
-    let mut tokens = Vec::new();
-    let mut rest = text;
-    for token in rustc_lexer::tokenize(text) {
-        let (word, after) = rest.split_at(token.len);
-        rest = after;
-        match token.kind {
-            TokenKind::Whitespace | TokenKind::LineComment | TokenKind::BlockComment { .. } => {}
+/// The tokens of `text`, with the same word for all names and for all values.
+fn normalised(text: &str) -> Vec<&str> {
+    let mut words = Vec::new();
+    for (kind, word) in tokens(text) {
+        match kind {
             // A formatter adds and removes these.
             TokenKind::Comma | TokenKind::Semi | TokenKind::OpenBrace | TokenKind::CloseBrace => {}
-            TokenKind::Ident if !KEYWORDS.contains(&word) => tokens.push("name"),
-            TokenKind::Literal { .. } => tokens.push("value"),
-            _ => tokens.push(word),
+            TokenKind::Ident if !KEYWORDS.contains(&word) => words.push("name"),
+            TokenKind::Literal { .. } => words.push("value"),
+            _ => words.push(word),
         }
     }
-    tokens
+    words
 }
 
 #[cfg(test)]

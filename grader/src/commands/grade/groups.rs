@@ -11,7 +11,7 @@ use crate::support::print::remark;
 
 /// The students who share one upload. Most groups have a single member.
 pub(super) struct Group {
-    /// The member whose name decides the seeds.
+    /// The member in whose folder the runs happen.
     pub(super) first: Entry,
     pub(super) others: Vec<Entry>,
 }

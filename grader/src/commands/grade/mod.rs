@@ -14,6 +14,7 @@ pub(crate) mod effort;
 mod groups;
 pub(crate) mod recall;
 pub(crate) mod runs;
+mod secret;
 mod setting;
 pub(crate) mod submission;
 
@@ -61,7 +62,7 @@ fn grade_working_tree(args: &GradeArgs) -> Result<u8, GradeError> {
     let grading = args.battery.grading(&args.selection)?;
     let tests = select(&args.selection, &grading)?;
     let clocks = args.clock.unwrap_or(ClockChoice::Both);
-    let plan = args.plan(grading, tests, Seeds::Counted(args.seed), clocks, args.runs);
+    let plan = args.plan(grading, tests, Seeds::Counted(args.seed.unwrap_or(1)), clocks, args.runs);
     let (sandbox, _) = Sandbox::choose(args.sandbox_at_most(), args.require_sandbox)?;
     let battery =
         args.battery.open(&plan.grading, &plan.tests, args.profile == Some(Profile::Release))?;
@@ -129,6 +130,9 @@ fn grade_folder(args: &GradeArgs, ledger: &mut Transaction) -> Result<u8, GradeE
     }
     publish::scale::remember(ledger, roster.as_ref(), &args.scaling)?;
     let (mut groups, shard) = groups::choose(args, folder, entries, is_one)?;
+    if shard.is_some() && !is_one && old.is_none() && settings.has_own_secret() {
+        return Err(secret::not_shared());
+    }
     let sent_count = groups.iter().filter(|group| group.is_sent()).count();
     if args.autolab && sent_count != 1 {
         let why = format!("--autolab is for one submission, and there are {sent_count}");
@@ -139,6 +143,9 @@ fn grade_folder(args: &GradeArgs, ledger: &mut Transaction) -> Result<u8, GradeE
     let runner = Runner::open(plan.grading.file.limits, sandbox)?;
     let mut builder = Builder::prepare(args, &plan, groups.len(), &runner)?;
 
+    if settings.has_own_secret() {
+        secret::keep(&plan.seeds, &out)?;
+    }
     let setting = Setting::new(&plan, sandbox, ledger, &builder.framework, shard)?;
     groups.retain(|group| match &group.first.work {
         Work::Kept(earlier) => setting.can_grade_again(earlier),

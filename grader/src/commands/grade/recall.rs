@@ -5,22 +5,20 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 use super::course::Entry;
+use super::secret::{self, Chosen};
 use crate::commands::cli::{BatteryArgs, GradeArgs};
 use crate::error::GradeError;
 use crate::lab::points::{self, Grading, part_of};
 use crate::lab::version;
 use crate::results::Report;
-use crate::results::ledger::{Flags, PointsFile, Secret, Settings};
+use crate::results::ledger::{Flags, PointsFile, Settings};
 use crate::run::plan::{ClockChoice, Plan};
-use crate::run::seeds::Seeds;
 use crate::run::selection::{select, with_named_parts};
 use crate::sandbox::{Level, Required};
 use crate::students::lms::Lms;
 use crate::support::digest::digest;
+use crate::support::files::absolute;
 use crate::support::print::remark;
-
-/// If the secret is shorter, people could guess it from the published seeds.
-const SECRET_BYTES_MIN: usize = 16;
 
 /// A folder of results before a grading.
 pub(super) struct Folder<'a> {
@@ -56,7 +54,8 @@ impl Folder<'_> {
         let parts =
             Vec::from_iter(tests.iter().map(|it| part_of(it).to_owned()).collect::<BTreeSet<_>>());
         self.check_tests(&parts, &tests, &grading)?;
-        let (seeds, secret) = self.seeds(args.secret.as_deref(), &mut recalled)?;
+        let Chosen { seeds, secret, seed } =
+            secret::choose(args, self.path, old, self.lines, &mut recalled)?;
 
         let mut own = flags(args, old);
         let named = flags(args, None).describe();
@@ -85,6 +84,7 @@ impl Folder<'_> {
             hidden,
             hidden_hash: None,
             secret,
+            seed,
             overruled_roster: None,
         };
         Ok((plan, settings))
@@ -179,32 +179,6 @@ impl Folder<'_> {
             &format!("the same command with {flag}; the folder then remembers it"),
         ))
     }
-
-    fn seeds(
-        &self,
-        named: Option<&Path>,
-        recalled: &mut Vec<String>,
-    ) -> Result<(Seeds, Option<Secret>), GradeError> {
-        if let Some(path) = named {
-            let seeds = read_secret(path)?;
-            let secret = Secret { path: absolute(path), fingerprint: seeds.fingerprint() };
-            return Ok((seeds, Some(secret)));
-        }
-        let Some(secret) = self.settings.and_then(|old| old.secret.as_ref()) else {
-            return Ok((Seeds::Counted(1), None));
-        };
-        // The secret may have come through a pipe, which cannot be read again.
-        let path = Path::new(&secret.path);
-        let seeds = if path.is_file() { read_secret(path).ok() } else { None };
-        let Some(seeds) = seeds.filter(|seeds| seeds.fingerprint() == secret.fingerprint) else {
-            let folder = self.path.display();
-            let path = &secret.path;
-            let why = format!("`{folder}` was graded with a secret that is no longer in `{path}`");
-            return Err(GradeError::usage(why, "the same command with --secret FILE"));
-        };
-        recalled.push(format!("--secret {}", secret.path));
-        Ok((seeds, Some(secret.clone())))
-    }
 }
 
 /// The flags on the command line, or else those in `old`.
@@ -277,25 +251,4 @@ pub(crate) fn grading(
     let hash = digest([("points", grading.text.as_bytes())]);
     let late_policy = grading.late_policy().map(<[u32]>::to_vec);
     Ok((grading, PointsFile { path, text, hash, late_policy }, hidden))
-}
-
-fn absolute(path: &Path) -> String {
-    let path =
-        path.canonicalize().or_else(|_| std::path::absolute(path)).unwrap_or(path.to_owned());
-    path.to_string_lossy().into_owned()
-}
-
-fn read_secret(path: &Path) -> Result<Seeds, GradeError> {
-    let secret = fs::read(path)
-        .map_err(|error| GradeError::NotRead { path: path.to_owned(), why: error.to_string() })?;
-    if secret.len() < SECRET_BYTES_MIN {
-        let path = path.display();
-        let bytes = secret.len();
-        let why = format!(
-            "the secret in `{path}` has {bytes} bytes\n  \
-             with fewer than {SECRET_BYTES_MIN} people could guess it from the published seeds"
-        );
-        return Err(GradeError::usage(why, &format!("head -c 32 /dev/urandom > {path}")));
-    }
-    Ok(Seeds::Secret(secret))
 }

@@ -73,39 +73,47 @@ impl<'a> Setting<'a> {
         self.ledger.folder().join(&earlier.submission).join(SOURCES).is_dir()
     }
 
-    /// The student's sources. If there are none, `report` gets the reason.
-    pub(super) fn sources(&self, entry: &Entry, report: &mut Report) -> Option<Sources> {
-        let taken = match &entry.work {
+    /// Reads the student's sources.
+    pub(super) fn take(&self, entry: &Entry) -> Taken {
+        let mut taken = Taken::default();
+        let found = match &entry.work {
             Work::Sent(sent) => {
-                let (taken, remark) = sent.take();
-                report.remarks.extend(remark);
-                taken
+                let (found, remark) = sent.take();
+                taken.remarks.extend(remark);
+                found
             }
             Work::Kept(earlier) => {
-                report.remarks.clone_from(&earlier.remarks);
+                taken.remarks.clone_from(&earlier.remarks);
                 intake::take(&self.ledger.folder().join(&earlier.submission).join(SOURCES))
             }
             Work::Nothing(status, message) => {
-                report.status = *status;
-                report.message.clone_from(message);
-                return None;
+                return Taken { status: *status, message: message.clone(), ..taken };
             }
         };
-        match taken {
+        match found {
             Ok(sources) => {
                 // For kept sources, the remarks were copied from the earlier report above.
                 if matches!(entry.work, Work::Sent(_)) {
-                    report.remarks.extend(self.reference.remark(&sources));
-                    report.remarks.extend(sources.remarks.iter().cloned());
+                    taken.remarks.extend(self.reference.remark(&sources));
+                    taken.remarks.extend(sources.remarks.iter().cloned());
                 }
-                Some(sources)
+                taken.sources = Some(sources);
             }
             Err(refusal) => {
-                report.status =
+                taken.status =
                     if refusal.is_fault_of_machine() { Status::NotGraded } else { Status::Refused };
-                report.message = clean(&refusal.to_string());
-                None
+                taken.message = clean(&refusal.to_string());
             }
         }
+        taken
     }
+}
+
+/// A student's sources, or else the status and the message that say why there are none.
+#[derive(Default)]
+pub(super) struct Taken {
+    pub(super) sources: Option<Sources>,
+    pub(super) status: Status,
+    pub(super) message: String,
+    pub(super) remarks: Vec<String>,
 }

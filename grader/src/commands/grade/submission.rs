@@ -6,7 +6,7 @@ use std::time::Instant;
 
 use lab_picture::{Picture, View};
 
-use super::setting::Setting;
+use super::setting::{Setting, Taken};
 use crate::build::compat::rewrite::Rewrite;
 use crate::build::compile::Diagnosis;
 use crate::build::submission::Built;
@@ -85,13 +85,24 @@ impl Submission {
     /// Creates a submission that has a report, but no results folder. If it has a `battery`, its
     /// grading time starts now.
     pub(crate) fn new(name: &str, battery: Option<PathBuf>, plan: &Plan, sandbox: Sandbox) -> Self {
-        let open = plan.runs_of(name);
+        let mut submission = Submission::of_sources(name, None, plan, sandbox);
+        submission.report.began = battery.as_ref().map(|_| Instant::now());
+        Submission { battery, ..submission }
+    }
+
+    fn of_sources(name: &str, sources: Option<Sources>, plan: &Plan, sandbox: Sandbox) -> Self {
+        let open = plan.runs_of(&plan.seed_keys(name, sources.as_ref()));
         let mut report = Report::new(&plan.grading, &open, name, sandbox, &plan.seeds);
         report.framework_hash.clone_from(&plan.framework_hash);
         report.shows_seeds = plan.shows_seeds;
-        report.began = battery.as_ref().map(|_| Instant::now());
         let planned = open.clone();
-        Submission { report, battery, open, planned, ..Submission::default() }
+        Submission {
+            report,
+            sources: sources.map(Arc::new),
+            open,
+            planned,
+            ..Submission::default()
+        }
     }
 
     /// From now on, writes its log and its reports to `folder`, if that is possible.
@@ -112,11 +123,14 @@ impl Submission {
         setting: &Setting<'_>,
     ) -> Result<(Self, Workplace), GradeError> {
         let Setting { plan, sandbox, ledger, .. } = *setting;
-        let mut submission = Submission::new(&entry.name, None, plan, sandbox);
-        let Submission { report, open, .. } = &mut submission;
-        setting.describe(entry, report);
-        let sources = setting.sources(entry, report).map(Arc::new);
+        let Taken { sources, status, message, remarks } = setting.take(entry);
+        let mut submission = Submission::of_sources(&entry.name, sources, plan, sandbox);
+        let Submission { report, open, sources, .. } = &mut submission;
+        report.status = status;
+        report.message = message;
+        report.remarks = remarks;
         report.sources = Some(sources.as_deref().map_or(String::new(), Sources::digest));
+        setting.describe(entry, report);
         match &sources {
             Some(sources) => {
                 for krate in sources.missing_crates() {
@@ -145,7 +159,6 @@ impl Submission {
         let copy = folder.join(SOURCES);
         let copied = sources.as_ref().map_or(Ok(()), |sources| sources.write(&copy));
         copied.map_err(GradeError::not_written(copy))?;
-        submission.sources = sources;
         submission.is_controlled = true;
         submission.results = Some(Results { folder, head, log });
         submission.pictures = Some(pictures);

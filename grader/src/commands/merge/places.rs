@@ -8,6 +8,7 @@ use super::shares::Shares;
 use super::source::Source;
 use crate::error::GradeError;
 use crate::lab::points::part_of;
+use crate::results::ledger::SECRET;
 use crate::students::intake::{FreeNames, folder_name};
 
 /// The folders of one deadline.
@@ -140,7 +141,8 @@ fn parts(source: &Source) -> BTreeSet<&str> {
 }
 
 /// Whether `new` is a second chance at the deadline `first`, and so a deadline of its own. It must
-/// have new uploads, and another secret or gradebook column.
+/// have new uploads, and another secret or gradebook column. Each new folder makes another secret,
+/// so such a secret counts only if all uploads are new.
 fn is_second_chance(first: &Source, new: &Source) -> bool {
     let is_share = first.graded().chain(new.graded()).any(|line| line.head.shard.is_some());
     let secrets = |source: &Source| {
@@ -159,8 +161,10 @@ fn is_second_chance(first: &Source, new: &Source) -> bool {
     };
     let has_other_column =
         first.column().zip(new.column()).is_some_and(|(one, other)| one != other);
+    let has_other_secret = secrets(first).is_disjoint(&secrets(new))
+        && (!new.folder.join(SECRET).exists() || uploads(new).is_disjoint(&uploads(first)));
     !is_share
         && !first.lineage.is_related(&new.lineage)
-        && (has_other_column || secrets(first).is_disjoint(&secrets(new)))
+        && (has_other_column || has_other_secret)
         && !uploads(new).is_subset(&uploads(first))
 }

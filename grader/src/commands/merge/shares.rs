@@ -9,7 +9,7 @@ use super::source::{Line, Role, Source, latest};
 use crate::error::{GradeError, Indented};
 use crate::results::ledger::{
     COLUMN, EXPORTS, Exports, LINEAGE, Lineage, OFFERS, OVERWRITTEN, Offers, Part, ROSTER, SCALE,
-    SETTINGS,
+    SECRET, SETTINGS,
 };
 use crate::results::{Decisions, Report};
 use crate::run::shard::Shard;
@@ -152,9 +152,10 @@ impl Shares {
     /// The name and the content of each hidden file of the merged folder.
     pub(super) fn records(&self) -> Result<Vec<(&'static str, Vec<u8>)>, GradeError> {
         let mut records = vec![(LINEAGE, self.lineage.bytes())];
-        for name in [SETTINGS, ROSTER, COLUMN, SCALE, OVERWRITTEN] {
+        for name in [SETTINGS, SECRET, ROSTER, COLUMN, SCALE, OVERWRITTEN] {
             let path = match name {
                 SETTINGS => self.settings.clone(),
+                SECRET if self.settings.exists() => self.settings.with_file_name(SECRET),
                 SCALE => self.scale.clone(),
                 _ => self.file(name),
             };

@@ -31,6 +31,9 @@ pub(crate) use transaction::Transaction;
 pub(crate) const NEW: &str = ".new";
 pub(crate) const PREVIOUS: &str = ".previous";
 pub(crate) const SETTINGS: &str = ".settings.json";
+/// The secret for the seeds, unless a flag names another one. It is no part of a transaction,
+/// because the runs of a killed command need it too.
+pub(crate) const SECRET: &str = ".secret";
 /// A copy of the roster, and the heading of its column for the points.
 pub(crate) const ROSTER: &str = ".roster";
 pub(crate) const COLUMN: &str = ".column";

@@ -9,6 +9,7 @@ use serde::{Deserialize, Serialize};
 use super::stored;
 use crate::error::GradeError;
 use crate::run::plan::ClockChoice;
+use crate::run::seeds::SeedSource;
 use crate::sandbox::{Level, Required};
 
 /// The stored settings of a results folder. All paths in them are absolute.
@@ -27,6 +28,9 @@ pub(crate) struct Settings {
     /// A hash of the hidden tests, also if the points file names them.
     pub(crate) hidden_hash: Option<String>,
     pub(crate) secret: Option<Secret>,
+    /// The value of `--seed`. Without it and without a secret, the seeds begin with 1.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(crate) seed: Option<u64>,
 
     /// The hash of a roster that lies among the submissions and is ignored, because the instructor
     /// named another one with `--roster`.
@@ -53,11 +57,14 @@ pub(crate) struct PointsFile {
     pub(crate) late_policy: Option<Vec<u32>>,
 }
 
-/// Identifies the file with the secret for the seeds. The results never contain the secret itself.
+/// Identifies the file with the secret for the seeds.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub(crate) struct Secret {
-    pub(crate) path: String,
+    /// The value of `--secret`. `None` for the folder's own [`SECRET`](super::SECRET).
+    pub(crate) path: Option<String>,
     pub(crate) fingerprint: String,
+    #[serde(default)]
+    pub(crate) source: SeedSource,
 }
 
 impl Settings {
@@ -70,8 +77,12 @@ impl Settings {
         stored::bytes(self)
     }
 
+    pub(crate) fn has_own_secret(&self) -> bool {
+        self.secret.as_ref().is_some_and(|secret| secret.path.is_none())
+    }
+
     /// The name of each setting that affects grades, and its value as text.
-    pub(crate) fn described(&self) -> [(&'static str, String); 10] {
+    pub(crate) fn described(&self) -> [(&'static str, String); 11] {
         let or_none = |text: Option<String>| text.unwrap_or_else(|| "none".to_owned());
         let short = |hash: &str| hash.chars().take(8).collect::<String>();
         let selection = if self.selection.is_empty() { &self.parts } else { &self.selection };
@@ -84,6 +95,7 @@ impl Settings {
             ("the late policy", or_none(policy.map(|percents| format!("{percents:?} % off")))),
             ("the hidden tests", or_none(self.hidden_hash.clone())),
             ("the secret", or_none(self.secret.as_ref().map(|it| short(&it.fingerprint)))),
+            ("--seed", or_none(self.seed.map(|seed| seed.to_string()))),
             ("the clock", word(clock)),
             ("--sandbox", word(sandbox.unwrap_or(Level::Contained))),
             ("--require-sandbox", or_none(require_sandbox.map(word))),
