@@ -106,6 +106,13 @@ impl Progress {
         }
     }
 
+    pub(crate) fn add_planned(&mut self, count: u64) {
+        self.planned = self.planned.map(|planned| planned + count);
+        if let Some(bar) = &self.bar {
+            bar.inc_length(count);
+        }
+    }
+
     /// Prints a line that stays on the terminal, above the bar.
     pub(crate) fn line(&self, text: &str) {
         match &self.bar {

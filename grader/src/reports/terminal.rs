@@ -152,7 +152,9 @@ fn notes(report: &Report, text: &mut String) {
     let run_count = report.runs().count();
     if report.interrupted {
         let planned = report.runs_planned;
-        let _ = writeln!(text, "note    interrupted after {run_count} of {planned} runs");
+        // Tests with mixed results get more runs than were planned.
+        let of = if run_count <= planned { format!(" of {planned}") } else { String::new() };
+        let _ = writeln!(text, "note    interrupted after {run_count}{of} runs");
     }
 }
 

@@ -297,6 +297,20 @@ impl Report {
         runs.peek().is_some() && runs.all(|run| run.verdict == Verdict::Pass)
     }
 
+    /// Whether the points of `test` depend on its pass rate under the virtual clock, and it has both
+    /// passed and failed there.
+    pub(crate) fn is_mixed(&self, test: &str) -> bool {
+        let Some((part, bare)) = test.split_once("::") else { return false };
+        let Some(part) = self.part(part) else { return false };
+        let Some(test) = part.tests.iter().find(|it| it.test == bare) else { return false };
+        let verdicts =
+            || test.runs.iter().filter(|it| it.clock == Clock::Virtual).map(|it| it.verdict);
+        part.curve != Curve::AllOrNothing
+            && 0 < test.score.points_max
+            && verdicts().any(|verdict| verdict == Verdict::Pass)
+            && verdicts().any(Verdict::is_failure)
+    }
+
     /// Finds a test by its full name, with its part.
     fn test(&mut self, name: &str) -> Option<&mut TestReport> {
         self.parts.iter_mut().find_map(|part| {

@@ -108,6 +108,16 @@ impl Plan {
             .collect()
     }
 
+    /// The further runs of a test with mixed results. With only the first ones, its pass rate
+    /// would be a matter of luck. There are none if a flag sets the number of runs.
+    pub(crate) fn further_runs(&self, keys: &SeedKeys, test: &str) -> Vec<Run> {
+        if self.runs.is_some() {
+            return Vec::new();
+        }
+        let end = self.grading.runs_of(test).mixed.get().into();
+        self.runs(keys, test, Clock::Virtual, self.count(test, Clock::Virtual)..end)
+    }
+
     fn runs(&self, keys: &SeedKeys, test: &str, clock: Clock, numbers: Range<u64>) -> Vec<Run> {
         let run = |number| Run {
             test: test.to_owned(),
@@ -132,7 +142,7 @@ impl Plan {
         let count = match (clock, self.clocks) {
             (Clock::Virtual, ClockChoice::Real) | (Clock::Real, ClockChoice::Virtual) => return 0,
             (Clock::Real, ClockChoice::Both) if !self.grading.needs_real_clock(test) => return 0,
-            (Clock::Real, ClockChoice::Both) => configured.of_real,
+            (Clock::Real, ClockChoice::Both) => configured.of(clock),
             _ => self.runs.unwrap_or(configured.of(clock)),
         };
         count.get().into()

@@ -3,8 +3,9 @@
 use serde_json::Value;
 
 use crate::canvas_class::assert_says;
+use crate::common::{Fixture, zip};
 use crate::release_files::Release;
-use crate::small_lab::{HONEST, Lab};
+use crate::small_lab::{CLAIMING, HONEST, Lab, POINTS};
 
 fn seeds(lab: &Lab, folder: &str) -> Vec<u64> {
     let report = lab.json(&format!("../{folder}/grading.json"));
@@ -54,20 +55,57 @@ fn a_stored_folder_keeps_its_seeds() {
     let release = Release::unpack("0.9.0");
     release.copy("grading", &lab.folder.path().join("results"));
     lab.write("secret", release.read("secret"));
-    lab.write(
-        "lab/tests/src/lib.rs",
-        crate::small_lab::CLAIMING.replace("passes", "initial_election"),
-    );
-    lab.write(
-        "points.toml",
-        crate::small_lab::POINTS.replace("passes = 10", "initial_election = 10"),
-    );
+    lab.write("lab/tests/src/lib.rs", CLAIMING.replace("passes", "initial_election"));
+    lab.write("points.toml", POINTS.replace("passes = 10", "initial_election = 10"));
     let before = seeds(&lab, "results/quillada_4101");
-    let upload = crate::common::zip(&[("raft/src/lib.rs", HONEST)]);
+    let upload = zip(&[("raft/src/lib.rs", HONEST)]);
     for name in ["quillada_4101_900001", "ostrombo_4102_900002", "varncyd_LATE_4103_900003"] {
         lab.write(&format!("submissions/{name}_lab.zip"), &upload);
     }
     let output = lab.grade(&["--secret", "secret"]);
     assert!(lab.read("quillada_4101/report.md").contains("of 10 points"), "{}", output.err);
     assert_eq!(seeds(&lab, "results/quillada_4101"), before);
+}
+
+#[test]
+fn only_a_test_with_mixed_results_gets_further_runs() {
+    let fixture = Fixture::new(&["passes", "fails", "fails_on_odd_seeds"])
+        .changed("real = 1\n", "real = 1\nmixed = 12\n");
+    let counts = |flags: &[&str]| {
+        fixture.run(&[&["--clock", "virtual", "--json", "out.json"], flags].concat());
+        let text = std::fs::read_to_string(fixture.path("out.json")).expect("the results");
+        let report: Value = serde_json::from_str(&text).expect("JSON");
+        [0, 1, 2].map(|at| report["parts"][0]["tests"][at]["virtual"]["counted"].clone())
+    };
+    assert_eq!(counts(&[]), [2, 2, 12]);
+    assert_eq!(counts(&["--runs", "4"]), [4, 4, 4]);
+}
+
+#[test]
+fn further_runs_are_stored_and_reused() {
+    let lab = Lab::claiming();
+    let fails = "let fails = order.contains(\"\\\"seed\\\":1,\") || ";
+    lab.write("lab/tests/src/lib.rs", CLAIMING.replace("let fails = ", fails));
+    lab.write("points.toml", POINTS.replace("real = 1\n", "real = 1\nmixed = 10\n"));
+    lab.submit("ann", HONEST);
+    lab.grade(&["--seed", "1"]);
+    assert_eq!(lab.columns("results/scores.csv", &["total"]), ["8.1"]);
+    let output = lab.grade(&[]);
+    assert!(
+        output.err.contains("saved   nothing") && !output.err.contains("built in"),
+        "{}",
+        output.err
+    );
+    lab.run(&["merge", "results", "--out", "copy"]);
+    assert_eq!(lab.columns("copy/scores.csv", &["total"]), ["8.1"]);
+}
+
+#[test]
+fn the_number_of_runs_has_a_limit() {
+    let by_flag = Fixture::new(&["passes"]).run(&["--runs", "100000000"]);
+    let by_file = Fixture::new(&["passes"]).changed("virtual = 2", "virtual = 10001").run(&[]);
+    for output in [by_flag, by_file] {
+        assert_says(&output, &["1 to 10000 runs"]);
+        assert_eq!(output.code, 3);
+    }
 }

@@ -4,9 +4,10 @@ use std::num::{NonZeroU32, NonZeroU64, NonZeroUsize};
 use std::path::PathBuf;
 
 use clap::Args;
+use clap::builder::TypedValueParser;
 
 use super::{BatteryArgs, Profile, ScaleArgs};
-use crate::lab::points::{Grading, PerClock};
+use crate::lab::points::{Grading, PerClock, run_count};
 use crate::run::plan::{ClockChoice, Plan, default_parallel_runs};
 use crate::run::seeds::Seeds;
 use crate::run::shard::Shard;
@@ -28,9 +29,9 @@ pub(crate) struct GradeArgs {
     #[arg(long, value_name = "N", conflicts_with = "secret")]
     pub(crate) seed: Option<u64>,
 
-    /// How many runs each test has under the chosen clock; with both clocks, under the virtual one
-    /// [default: from tests/grading.toml]
-    #[arg(long, value_name = "N")]
+    /// How many runs each test has under the chosen clock; with both clocks, under the virtual one.
+    /// At most 10000 [default: from tests/grading.toml, with more for mixed results]
+    #[arg(long, value_name = "N", value_parser = clap::value_parser!(u64).try_map(run_count))]
     pub(crate) runs: Option<NonZeroU32>,
 
     /// Forget the --runs that the folder of results remembers

@@ -48,7 +48,7 @@ impl<'a> Builder<'a> {
     ) -> Result<Self, GradeError> {
         let workspace = &args.battery.place.workspace;
         let runs = plan.runs_of(&plan.seed_keys("", None));
-        let base = effort::base(args.profile, workspace, count * runs.len());
+        let base = effort::base(args.profile, workspace, count, &runs);
         let framework =
             build::for_submissions(workspace, &plan.grading, &plan.tests, base, runner)?;
         Ok(Builder {

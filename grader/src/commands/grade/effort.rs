@@ -17,13 +17,17 @@ use crate::run::plan::Run;
 /// time.
 const LIGHT_PARTS: [&str; 7] = ["1A", "1B", "2A", "2B", "2D", "2X", "4A"];
 /// If a submission has more light runs than this, optimising its crates saves time.
-const LIGHT_RUNS_MAX: usize = 200;
+const LIGHT_RUNS_MAX: usize = 300;
 /// If all submissions together have more runs than this, optimising the framework saves time. One
 /// submission with all parts has fewer.
 const FEW_RUNS_MAX: usize = 3000;
+/// About this many light runs take the time of one other run.
+const LIGHT_RUNS_PER_RUN: usize = 5;
 
-/// Chooses the build of the framework for a total of `run_count` runs.
-pub(super) fn base(asked: Option<Profile>, workspace: &Path, run_count: usize) -> Base {
+/// Chooses the build of the framework for `count` submissions, each with these runs.
+pub(super) fn base(asked: Option<Profile>, workspace: &Path, count: usize, runs: &[Run]) -> Base {
+    let light_count = runs.iter().filter(|run| is_light(&run.test)).count();
+    let run_count = count * (runs.len() - light_count) + count * light_count / LIGHT_RUNS_PER_RUN;
     match asked {
         Some(Profile::Dev) => Base::WorkingTree,
         None if run_count <= FEW_RUNS_MAX => Base::for_few_runs(workspace),

@@ -55,17 +55,22 @@ pub(super) fn make_runs_with(
     let open_count = submissions.iter().map(|submission| submission.open.len() as u64).sum();
     let mut progress = Progress::start(Some(open_count));
     progress.goal = goal;
-    let ended = [Clock::Virtual, Clock::Real].into_iter().try_for_each(|clock| {
-        run_under(clock, submissions, &batteries, plan, runner, &mut progress)?;
-        if interrupted() || submissions.iter().all(|it| it.speed != Speed::TooSlow) {
-            return Ok(());
-        }
-        optimise(submissions)?;
-        for (battery, submission) in batteries.iter_mut().zip(submissions.iter_mut()) {
-            *battery = submission.battery.take().or(battery.take());
-        }
-        run_under(clock, submissions, &batteries, plan, runner, &mut progress)
-    });
+    let ended: Result<(), GradeError> =
+        [Clock::Virtual, Clock::Real].into_iter().try_for_each(|clock| {
+            // A round leaves runs open if a test has mixed results, or if a battery is too slow.
+            while !interrupted()
+                && submissions.iter().flat_map(|it| &it.open).any(|it| it.clock == clock)
+            {
+                run_under(clock, submissions, &batteries, plan, runner, &mut progress)?;
+                if !interrupted() && submissions.iter().any(|it| it.speed == Speed::TooSlow) {
+                    optimise(submissions)?;
+                    for (battery, submission) in batteries.iter_mut().zip(submissions.iter_mut()) {
+                        *battery = submission.battery.take().or(battery.take());
+                    }
+                }
+            }
+            Ok(())
+        });
     progress.end();
     submissions.iter_mut().for_each(|submission| submission.report.finish(interrupted()));
     ended?;
@@ -130,7 +135,9 @@ fn run_under(
                 }
                 Purpose::Verdict | Purpose::Timing => {
                     progress.tell(if submission.is_controlled { &name } else { "" }, &result);
-                    let needless = submission.add(result);
+                    let planned_count = submission.planned.len();
+                    let needless = submission.add(result, plan);
+                    progress.add_planned((submission.planned.len() - planned_count) as u64);
                     if !is_decided {
                         undecided.insert((task.submission, task.run.clone()));
                     }

@@ -17,7 +17,7 @@ use crate::lab::points::Grading;
 use crate::reports::files;
 use crate::results::{self, Head, Log, LoggedRun, PICTURES, Report, SOURCES, Status, Workplace};
 use crate::run::picture::NoPicture;
-use crate::run::plan::{Plan, Run};
+use crate::run::plan::{Plan, Run, SeedKeys};
 use crate::run::report::{PictureLink, RunReport};
 use crate::run::verdict::clean;
 use crate::sandbox::Sandbox;
@@ -62,8 +62,10 @@ pub(crate) struct Submission {
     pub(crate) battery: Option<PathBuf>,
     pub(crate) speed: Speed,
     /// All runs of the submission. `open` has those that are still pending.
-    planned: Vec<Run>,
+    pub(super) planned: Vec<Run>,
     pub(crate) open: Vec<Run>,
+    /// The keys for the seeds of the tests that can still get further runs.
+    seed_keys: SeedKeys,
     /// Whether the code is untrusted, because somebody other than the user wrote it. Some of its
     /// runs are then also done as controls.
     pub(crate) is_controlled: bool,
@@ -91,7 +93,8 @@ impl Submission {
     }
 
     fn of_sources(name: &str, sources: Option<Sources>, plan: &Plan, sandbox: Sandbox) -> Self {
-        let open = plan.runs_of(&plan.seed_keys(name, sources.as_ref()));
+        let seed_keys = plan.seed_keys(name, sources.as_ref());
+        let open = plan.runs_of(&seed_keys);
         let mut report = Report::new(&plan.grading, &open, name, sandbox, &plan.seeds);
         report.framework_hash.clone_from(&plan.framework_hash);
         report.shows_seeds = plan.shows_seeds;
@@ -101,6 +104,7 @@ impl Submission {
             sources: sources.map(Arc::new),
             open,
             planned,
+            seed_keys,
             ..Submission::default()
         }
     }
@@ -151,7 +155,7 @@ impl Submission {
         };
         let place = Workplace::new(ledger, &entry.name, &head)?;
         let folder = place.folder.clone();
-        let (log, earlier) = open_log(&folder, &mut head, report)?;
+        let (log, logged_head, earlier) = open_log(&folder, &mut head, report)?;
         if earlier.is_empty() {
             remove_files_of_old_code(&folder);
         }
@@ -173,7 +177,13 @@ impl Submission {
                 let test = run.test.clone();
                 submission.report.add(run);
                 submission.give_up(&test);
+                submission.plan_further_runs(&test, plan);
             }
+        }
+        if let Some(Results { head, log, .. }) = &mut submission.results
+            && serde_json::to_string(head).ok() != serde_json::to_string(&logged_head).ok()
+        {
+            log.head(head.clone())?;
         }
         submission.write();
         Ok((submission, place))
@@ -303,17 +313,39 @@ impl Submission {
     }
 
     /// Adds a result, and writes it to the log. Returns the open runs that are no longer needed.
-    pub(crate) fn add(&mut self, mut result: RunReport) -> Vec<Run> {
+    pub(crate) fn add(&mut self, mut result: RunReport, plan: &Plan) -> Vec<Run> {
         result.quote(|file| self.sources.as_ref()?.files.get(file).cloned());
         let run = result.run();
-        if let Some(results) = &mut self.results {
-            let logged = LoggedRun { test: run.test.clone(), kept: None, run: result.clone() };
-            let written = results.log.add(results::Entry::Run(Box::new(logged)));
-            self.note(written);
-        }
+        let logged = LoggedRun { test: run.test.clone(), kept: None, run: result.clone() };
         self.report.add(result);
         self.open.retain(|open| *open != run);
-        self.give_up(&run.test)
+        let needless = self.give_up(&run.test);
+        // The head comes first, so that a log never looks complete while further runs are due.
+        if self.plan_further_runs(&run.test, plan) {
+            self.log(|results| results.log.head(results.head.clone()));
+        }
+        self.log(|results| results.log.add(results::Entry::Run(Box::new(logged))));
+        needless
+    }
+
+    fn log(&mut self, write: impl FnOnce(&mut Results) -> Result<(), GradeError>) {
+        let written = self.results.as_mut().map_or(Ok(()), write);
+        self.note(written);
+    }
+
+    /// Plans more runs of `test` when its results become mixed. Returns whether there are any.
+    fn plan_further_runs(&mut self, test: &str, plan: &Plan) -> bool {
+        if !self.seed_keys.contains_key(test) || !self.report.is_mixed(test) {
+            return false;
+        }
+        let runs = plan.further_runs(&self.seed_keys, test);
+        self.seed_keys.remove(test);
+        self.open.splice(..0, runs.iter().cloned());
+        self.planned.extend_from_slice(&runs);
+        if let Some(results) = &mut self.results {
+            results.head.planned.extend_from_slice(&runs);
+        }
+        !runs.is_empty()
     }
 
     /// Whether the points for the test of `run` are lost, whatever the result of `run` is.
@@ -399,13 +431,13 @@ fn remove_files_of_old_code(folder: &Path) {
     let _ = std::fs::remove_dir_all(folder.join(SOURCES));
 }
 
-/// Opens the log in `folder`, and returns it with the runs that can be reused. Copies the log's
-/// remarks about compatibility rewrites into `head` and `report`.
+/// Opens the log in `folder`, and returns it with its head and the runs that can be reused. Copies
+/// the log's remarks about compatibility rewrites into `head` and `report`.
 fn open_log(
     folder: &Path,
     head: &mut Head,
     report: &mut Report,
-) -> Result<(Log, Vec<RunReport>), GradeError> {
+) -> Result<(Log, Head, Vec<RunReport>), GradeError> {
     let mut earlier = Vec::new();
     let known = results::read(folder, |entry| {
         if let results::Entry::Run(logged) = entry {
@@ -422,16 +454,9 @@ fn open_log(
     set_rewrites(report, remarks.filter(|it| Rewrite::is_remark(it)).cloned());
     head.report = Some(report.clone());
 
-    let text = |head: &Head| serde_json::to_string(head).ok();
     match known {
-        Some(known) => {
-            let mut log = Log::open_for_append(folder)?;
-            if text(&known) != text(head) {
-                log.head(head.clone())?;
-            }
-            Ok((log, earlier))
-        }
-        None => Ok((Log::replace(folder, head.clone())?, Vec::new())),
+        Some(known) => Ok((Log::open_for_append(folder)?, known, earlier)),
+        None => Ok((Log::replace(folder, head.clone())?, head.clone(), Vec::new())),
     }
 }
 

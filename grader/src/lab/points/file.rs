@@ -1,7 +1,6 @@
 //! Reads and checks the points file.
 
 use std::collections::BTreeMap;
-use std::num::NonZeroU32;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
@@ -11,6 +10,7 @@ use toml::Spanned;
 
 use super::errors::{fraction_in, nearest, place, wrong_at};
 use super::late::LatePolicy;
+use super::runs::RunCounts;
 use crate::error::{GradeError, Indented};
 use crate::lab::{optional, own_scenarios, student_crates, test_crates};
 use crate::sandbox::Limits;
@@ -39,7 +39,7 @@ pub(crate) struct File {
     /// The maximum number of points that the minor failures of one rule can cost.
     pub(crate) minor_cap: Option<u32>,
     /// How many runs each test has if no flag says otherwise.
-    pub(crate) runs: PerClock<NonZeroU32>,
+    pub(crate) runs: RunCounts,
     /// How much of a test's points each clock decides, in percent.
     pub(crate) weights: Spanned<PerClock<u32>>,
     pub(crate) limits: RunLimits,
@@ -131,7 +131,7 @@ pub(crate) struct Part {
     /// The student crate that the part's tests need. This is for parts that an instructor adds.
     #[serde(rename = "crate")]
     krate: Option<Spanned<String>>,
-    runs: Option<PerClock<NonZeroU32>>,
+    runs: Option<RunCounts>,
     /// The tests that also run under the real clock if a grading uses both. `None` means all.
     real_tests: Option<Spanned<Vec<String>>>,
     #[serde(default)]
@@ -375,7 +375,7 @@ impl Grading {
         self.needs(test, name) || test_crates::can_run(test, name)
     }
 
-    pub(crate) fn runs_of(&self, test: &str) -> PerClock<NonZeroU32> {
+    pub(crate) fn runs_of(&self, test: &str) -> RunCounts {
         let part = self.file.part.get(part_of(test));
         part.and_then(|part| part.get_ref().runs).unwrap_or(self.file.runs)
     }

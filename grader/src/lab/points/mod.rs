@@ -4,7 +4,9 @@ mod edit;
 mod errors;
 mod file;
 mod late;
+mod runs;
 
 pub(crate) use edit::with_parts;
 pub(crate) use file::{Curve, FILE, Grading, PerClock, RunLimits, part_of};
 pub(crate) use late::{LatePenalty, LatePolicy};
+pub(crate) use runs::run_count;
