@@ -3,7 +3,7 @@
 use serde_json::Value;
 
 use crate::canvas_class::assert_says;
-use crate::common::{Fixture, zip};
+use crate::common::{Fixture, run, zip};
 use crate::release_files::Release;
 use crate::small_lab::{CLAIMING, HONEST, Lab, POINTS};
 
@@ -108,4 +108,25 @@ fn the_number_of_runs_has_a_limit() {
         assert_says(&output, &["1 to 10000 runs"]);
         assert_eq!(output.code, 3);
     }
+}
+
+#[test]
+fn identical_code_gets_identical_points_under_the_real_clock_too() {
+    let lab = Lab::claiming();
+    let by_chance = "pub fn make() -> bool {\n    \
+        let now = std::time::UNIX_EPOCH.elapsed().unwrap();\n    \
+        assert!(now.as_micros() % 2 == 0);\n    false\n}\n";
+    lab.write("points.toml", POINTS.replace("real = 1\n", "real = 12\n"));
+    let flags = ["--clock", "real", "--profile", "release"];
+    ["ann", "bob"].iter().for_each(|name| lab.submit(name, by_chance));
+    lab.grade(&flags);
+    lab.submit("cyd", by_chance);
+    run(lab.command("submissions/cyd", "results", &flags));
+    let verdicts = |name: &str| {
+        let report = lab.json(&format!("{name}/grading.json"));
+        let runs = report["parts"][0]["tests"][0]["runs"].as_array().expect("runs");
+        Vec::from_iter(runs.iter().map(|run| run["verdict"].clone()))
+    };
+    assert_eq!(verdicts("ann").len(), 12);
+    assert_eq!([verdicts("bob"), verdicts("cyd")], [verdicts("ann"), verdicts("ann")]);
 }

@@ -221,7 +221,7 @@ fn grade_a_term(platform: Platform) {
     term.uploads.push((1, HONEST));
     let output = term.grade_download(&[0, 1]);
     assert!(
-        output.err.contains(" from 0 to 10") && output.err.contains("1 of 1\n"),
+        output.err.contains(" from 0 to 10") && !output.err.contains("built in"),
         "{}",
         output.err
     );

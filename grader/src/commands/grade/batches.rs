@@ -1,13 +1,16 @@
 //! Builds and runs the submissions of a class a few at a time. A battery has some tens of
 //! megabytes, so the temporary folder must not hold one for each student.
 
+use std::collections::{BTreeMap, BTreeSet};
 use std::time::Instant;
 
 use super::builds::Builder;
 use super::runs::make_runs_with;
+use super::setting::Setting;
 use super::submission::Submission;
 use crate::error::GradeError;
 use crate::reports::progress::until;
+use crate::results::Report;
 use crate::run::plan::Plan;
 use crate::run::runner::Runner;
 use crate::support::files::remove_folder;
@@ -18,8 +21,44 @@ use crate::support::print::remark;
 /// would leave the machine idle.
 const SUBMISSIONS_PER_JOB: usize = 4;
 
-/// Grades `submissions`, and returns the number of builds.
+/// Grades `submissions`, and returns them in the same order, with the number of builds. Sources that
+/// are identical to others, or to those of the `earlier` results, reuse their runs.
 pub(super) fn grade(
+    submissions: Vec<Submission>,
+    earlier: &[Report],
+    setting: &Setting<'_>,
+    builder: &mut Builder<'_>,
+    runner: &Runner,
+) -> Result<(Vec<Submission>, usize), GradeError> {
+    let Setting { plan, ledger, .. } = *setting;
+    let mut logs = BTreeMap::new();
+    for report in earlier {
+        logs.insert(report.sources.clone(), ledger.folder().join(&report.submission));
+    }
+    let mut seen = BTreeSet::new();
+    let (firsts, copies): (Vec<_>, Vec<_>) = submissions
+        .into_iter()
+        .enumerate()
+        .partition(|(_, it)| seen.insert(it.report.sources.clone()));
+    let mut graded = BTreeMap::new();
+    let mut built_count = 0;
+    for round in [firsts, copies] {
+        let (places, mut round): (Vec<usize>, Vec<Submission>) = round.into_iter().unzip();
+        for submission in &mut round {
+            if let Some(log) = logs.get(&submission.report.sources) {
+                submission.take_runs_from(log, plan);
+            }
+        }
+        built_count += grade_in_batches(&mut round, plan, builder, runner)?;
+        for Submission { report, .. } in &round {
+            logs.insert(report.sources.clone(), ledger.staged(&report.submission));
+        }
+        graded.extend(places.into_iter().zip(round));
+    }
+    Ok((graded.into_values().collect(), built_count))
+}
+
+fn grade_in_batches(
     submissions: &mut [Submission],
     plan: &Plan,
     builder: &mut Builder<'_>,

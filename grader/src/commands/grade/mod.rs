@@ -154,7 +154,7 @@ fn grade_folder(args: &GradeArgs, ledger: &mut Transaction) -> Result<u8, GradeE
     let is_roster_old =
         roster.as_ref().map(|it| &it.bytes) == fs::read(out.join(ROSTER)).ok().as_ref();
     let (students, built_count) =
-        grade_groups(&groups, &setting, &mut builder, &runner, is_roster_old)?;
+        grade_groups(&groups, &before, &setting, &mut builder, &runner, is_roster_old)?;
     let shown = students.iter().filter(|it| !is_one || !it.report.status.is_absent());
     let mut shown: BTreeMap<String, Report> =
         shown.map(|it| (it.entry.name.clone(), it.report.clone())).collect();
@@ -211,6 +211,7 @@ fn print_table(args: &GradeArgs, reports: BTreeMap<String, Report>, cpu: Option<
 /// Builds and runs the upload of each group. Also returns the number of builds.
 fn grade_groups<'a>(
     groups: &'a [Group],
+    before: &[Report],
     setting: &Setting<'_>,
     builder: &mut Builder<'_>,
     runner: &Runner,
@@ -240,7 +241,7 @@ fn grade_groups<'a>(
         }
     }
     builder.warn(&submissions)?;
-    let built_count = batches::grade(&mut submissions, plan, builder, runner)?;
+    let (submissions, built_count) = batches::grade(submissions, before, setting, builder, runner)?;
 
     let mut students = Vec::new();
     for ((submission, group), (entry, place)) in submissions.into_iter().zip(groups).zip(places) {

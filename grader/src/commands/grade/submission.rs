@@ -189,6 +189,26 @@ impl Submission {
         Ok((submission, place))
     }
 
+    /// Takes the pending runs from the log in `folder`, if that has the same sources and settings.
+    /// So copies of one solution get the same points under the real clock too.
+    pub(super) fn take_runs_from(&mut self, folder: &Path, plan: &Plan) {
+        let Some(Results { head, .. }) = &self.results else { return };
+        let Some((other, runs)) = reusable_runs(folder, head) else { return };
+        if self.open.is_empty() || other.sources != head.sources {
+            return;
+        }
+        if set_rewrites(&mut self.report, rewrites_in(&other)) {
+            self.write_head();
+        }
+        for run in runs {
+            if run.verdict.counts() && self.open.contains(&run.run()) {
+                self.add(run, plan);
+            }
+        }
+        self.expect_pictures();
+        self.write();
+    }
+
     /// Gives another member of the group a copy of its results, with that member's own lateness.
     pub(crate) fn share(
         &self,
@@ -216,6 +236,10 @@ impl Submission {
         !self.open.is_empty() || has_failed && self.pictures_due().is_some_and(|file| file.exists())
     }
 
+    fn expect_pictures(&mut self) {
+        self.note(self.pictures_due().map_or(Ok(()), |file| files::write_text("", &file)));
+    }
+
     pub(crate) fn pictures_drawn(&self) {
         // If the marker cannot be removed, the next grading only draws the pictures again.
         let _ = self.pictures_due().map(std::fs::remove_file);
@@ -230,7 +254,7 @@ impl Submission {
         match result {
             Ok(Built { battery, left_out, rewrites }) => {
                 self.battery = Some(battery);
-                self.note(self.pictures_due().map_or(Ok(()), |file| files::write_text("", &file)));
+                self.expect_pictures();
                 if !left_out.is_empty() {
                     self.leave_out(&left_out, grading);
                 }
@@ -438,26 +462,33 @@ fn open_log(
     head: &mut Head,
     report: &mut Report,
 ) -> Result<(Log, Head, Vec<RunReport>), GradeError> {
-    let mut earlier = Vec::new();
-    let known = results::read(folder, |entry| {
-        if let results::Entry::Run(logged) = entry {
-            earlier.push(logged.run);
-        }
-    });
-    let goes_on = |known: &Head| {
-        known.report.as_ref().is_some_and(|it| it.status.is_of_runs()) && known.has_same_runs(head)
-    };
-    let known = known.ok().filter(goes_on);
+    let known = reusable_runs(folder, head);
     // If the log has all runs, nothing is built, so the remarks about rewrites must come from the
     // log.
-    let remarks = known.iter().flat_map(|known| &known.report).flat_map(|report| &report.remarks);
-    set_rewrites(report, remarks.filter(|it| Rewrite::is_remark(it)).cloned());
+    set_rewrites(report, known.iter().flat_map(|(known, _)| rewrites_in(known)));
     head.report = Some(report.clone());
-
     match known {
-        Some(known) => Ok((Log::open_for_append(folder)?, known, earlier)),
+        Some((known, runs)) => Ok((Log::open_for_append(folder)?, known, runs)),
         None => Ok((Log::replace(folder, head.clone())?, head.clone(), Vec::new())),
     }
+}
+
+/// The head and the runs of the log in `folder`, if they are valid under `head` too.
+fn reusable_runs(folder: &Path, head: &Head) -> Option<(Head, Vec<RunReport>)> {
+    let mut runs = Vec::new();
+    let known = results::read(folder, |entry| {
+        if let results::Entry::Run(logged) = entry {
+            runs.push(logged.run);
+        }
+    });
+    let known = known.ok()?;
+    let is_of_runs = known.report.as_ref().is_some_and(|it| it.status.is_of_runs());
+    (is_of_runs && known.has_same_runs(head)).then_some((known, runs))
+}
+
+fn rewrites_in(head: &Head) -> impl Iterator<Item = String> {
+    let remarks = head.report.iter().flat_map(|report| &report.remarks);
+    remarks.filter(|it| Rewrite::is_remark(it)).cloned()
 }
 
 /// Replaces the remarks about rewrites. Returns whether that has changed the report.
