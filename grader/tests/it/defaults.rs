@@ -1,6 +1,6 @@
 //! The shortest grading command protects the instructor's machine and the students' data.
 
-use crate::canvas_class::{Class, FLAGS, assert_says};
+use crate::canvas_class::{Class, FLAGS, assert_says, points};
 use crate::common::{GraderOutput, run};
 
 fn without_landlock(mut command: std::process::Command) -> GraderOutput {
@@ -27,4 +27,15 @@ fn a_submission_runs_without_a_sandbox_only_on_request() {
 
     class.grade("download --sandbox contained");
     assert!(!class.lab.read("scores.csv").contains("grader_sandbox"));
+}
+
+#[test]
+fn a_folder_keeps_its_points_until_a_flag_names_others() {
+    let class = Class::new();
+    class.grade("download 2A");
+    class.lab.write("lab/tests/grading.toml", points(20));
+    assert_says(&class.grade("download"), &["add --grading", "saved   nothing"]);
+    assert_eq!(class.finals("results"), ["10", "0", "10"]);
+    class.grade("download --grading lab/tests/grading.toml");
+    assert_eq!(class.finals("results"), ["20", "0", "20"]);
 }

@@ -48,7 +48,7 @@ fn a_secret_that_is_gone_is_asked_for_and_another_one_marks_the_table() {
 fn new_points_count_if_they_are_named_and_each_changed_grade_is_listed() {
     let class = Class::graded();
     class.lab.write("late.toml", points(6));
-    assert_says(&class.grade("download"), &["late.toml` has changed since"]);
+    assert_says(&class.grade("download"), &["these results keep their saved points"]);
     assert_eq!(class.finals("results"), ["10", "0", "8", "0"]);
     let changes = [
         "changed the maximum from 10 to 6 points",

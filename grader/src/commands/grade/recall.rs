@@ -216,21 +216,20 @@ pub(crate) fn grading(
     let lab_has = |text: &str| fs::read_to_string(&of_lab).is_ok_and(|own| own == text);
     let (path, main) = match (&args.grading, old.map(|old| &old.points)) {
         (Some(file), _) => (absolute(file), Grading::read(file, file)?),
-        // Use the remembered text, except for the lab's own file. That one needs no flag, so an
-        // edit of it takes effect at once.
-        (None, Some(PointsFile { path, text, .. })) if *path != absolute(&of_lab) => {
+        // The file may have been edited for the next deadline, so use the remembered text.
+        (None, Some(PointsFile { path, text, .. })) => {
             if !lab_has(text) {
                 recalled.push(format!("--grading {path}"));
             }
             let now = fs::read_to_string(path);
             if Path::new(path).is_file() && now.is_ok_and(|now| now != *text) {
                 remark!(
-                    "note    `{path}` has changed since; its new text counts only if you name it with --grading"
+                    "note    these results keep their saved points; to apply the edits in the points file, add --grading {path}"
                 );
             }
             (path.clone(), Grading::of_text(Path::new(path), Path::new(path), text.clone())?)
         }
-        _ => (absolute(&of_lab), Grading::of_project(&args.place.workspace)?),
+        (None, None) => (absolute(&of_lab), Grading::of_project(&args.place.workspace)?),
     };
     let mut hidden = args.hidden.as_deref().map(absolute);
     if hidden.is_none()
