@@ -32,9 +32,12 @@ pub(crate) fn of_test(name: &str) -> Option<f64> {
 
 fn in_file(path: &Path, name: &str) -> Option<f64> {
     let file = parse(&fs::read_to_string(path).ok()?).ok()?;
-    let line = line(&file, name)?;
-    match line.get("points").unwrap_or(line) {
-        Value::Integer(points) => Some(*points as f64),
-        other => other.as_float(),
-    }
+    let part = file.get("part")?.get(name.split_once("::")?.0)?;
+    let sum: f64 = part.get("tests")?.as_table()?.values().filter_map(points).sum();
+    // The tests of a part share its points in proportion to their numbers.
+    Some(points(line(&file, name)?)? * points(part)? / sum.max(1.0))
+}
+
+fn points(entry: &Value) -> Option<f64> {
+    Some(entry.get("points").unwrap_or(entry).as_integer()? as f64)
 }

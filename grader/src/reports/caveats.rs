@@ -15,7 +15,7 @@ pub(super) fn caveats(target: Target<'_>, reports: &[Report]) -> Vec<String> {
         .filter(|it| it.is_final() && !it.has_excused_deadline())
         .map(|it| it.score.points_max);
     if let Some(theirs) = column.points_max
-        && let Some(ours) = maxima.find(|ours| f64::from(*ours) != theirs)
+        && let Some(ours) = maxima.find(|ours| *ours != theirs)
     {
         caveats.push(match target.scale {
             Some(_) => format!("gets the points scaled from {ours} to {theirs}"),

@@ -53,7 +53,7 @@ pub(crate) fn summary(reports: &[Report]) -> Value {
 
 fn scored(mut of: Value, score: Score) -> Value {
     of["points"] = score.points.into();
-    of["points_max"] = score.points_max.into();
+    of["points_max"] = score.json_max();
     of["points_undecided"] = score.points_undecided.into();
     of
 }

@@ -28,7 +28,7 @@ struct Columns<'a> {
     roster: Vec<&'a str>,
     /// Further columns of text, each with its heading.
     marks: Vec<(&'a str, Mark)>,
-    points_max: u32,
+    points_max: f64,
 }
 
 fn class(reports: &[Report]) -> Value {

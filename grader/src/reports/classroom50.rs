@@ -14,14 +14,15 @@ pub(crate) fn result(report: &Report, variable: impl Fn(&str) -> Option<String>)
     let classroom = variable("CLASSROOM")?;
     let tests =
         || report.parts.iter().flat_map(|part| part.tests.iter().map(move |test| (part, test)));
-    let points = tests().map(|(_, test)| (report.final_share(test.score), test.score.points_max));
-    let scores = whole(points);
-    let lines = tests().zip(&scores).map(|((part, test), score)| {
+    let maxima = whole(tests().map(|(_, test)| (test.score.points_max, u32::MAX)));
+    let points = tests().map(|(_, test)| report.final_share(test.score));
+    let scores = whole(points.zip(maxima.iter().copied()));
+    let lines = tests().zip(&scores).zip(&maxima).map(|(((part, test), score), maximum)| {
         json!({
             "test-name": format!("{}::{}", part.part, test.test),
             "passed": report.status == Status::Graded && test.has_passed(),
             "score": score,
-            "max-score": test.score.points_max,
+            "max-score": maximum,
         })
     });
     let commit = variable("COMMIT_URL");
@@ -34,7 +35,7 @@ pub(crate) fn result(report: &Report, variable: impl Fn(&str) -> Option<String>)
         "review": variable("REVIEW_URL").or_else(|| commit.clone()),
         "commit": commit,
         "score": scores.iter().sum::<u32>(),
-        "max-score": report.score.points_max,
+        "max-score": maxima.iter().sum::<u32>(),
         "tests": lines.collect::<Vec<_>>(),
     }))
 }
@@ -48,10 +49,11 @@ pub(crate) fn variable_in(earlier: &Value, name: &str) -> Option<String> {
 /// Rounds the points of tests, each with its maximum, so that the sum is also correct: each test gets
 /// the rounding errors of the earlier ones. Classroom 50 rejects a test above its maximum.
 fn whole(tests: impl Iterator<Item = (f64, u32)>) -> Vec<u32> {
-    let mut hundredths = 0;
+    let mut sum = 0.0;
     let mut given = 0;
     let round = |(points, points_max): (f64, u32)| {
-        hundredths += (points * 100.0).round() as u32;
+        sum += points;
+        let hundredths = (sum * 100.0).round() as u32;
         let score = ((hundredths + 50) / 100).saturating_sub(given).min(points_max);
         given += score;
         score

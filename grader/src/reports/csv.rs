@@ -58,7 +58,7 @@ pub(crate) fn table(reports: &[Report]) -> String {
         cells.extend(parts.iter().map(|name| points(name).unwrap_or_default()));
         cells.extend([
             known(score.points),
-            score.points_max.to_string(),
+            number(score.points_max),
             number(score.points_undecided),
             report.message.lines().next().unwrap_or_default().to_owned(),
         ]);

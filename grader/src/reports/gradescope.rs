@@ -33,7 +33,7 @@ fn case(report: &Report, part: &PartReport, test: &TestReport, number: &str) -> 
     let passed = report.status == Status::Graded && test.has_passed();
     let mut case = json!({
         "score": rounded(test.score.points),
-        "max_score": test.score.points_max,
+        "max_score": test.score.json_max(),
         "name": format!("{}::{}  ({} runs passed)", part.part, test.test, tallies(test)),
         "number": number,
         "output": output(report, test),

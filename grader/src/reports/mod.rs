@@ -63,17 +63,17 @@ fn counts_in_average(report: &Report) -> bool {
     (report.status.has_points() || report.grade().is_some()) && !report.decision.is_excused()
 }
 
-fn class_maximum(reports: &[Report]) -> u32 {
-    reports.iter().map(|report| report.score.points_max).max().unwrap_or(0)
+pub(crate) fn class_maximum(reports: &[Report]) -> f64 {
+    reports.iter().map(|report| report.score.points_max).fold(0.0, f64::max)
 }
 
 /// The final points that count in the class average. An excused deadline lowers a student's
 /// maximum, so that student's points are scaled up to the maximum of the class.
-fn points_in_average(report: &Report, class_maximum: u32) -> f64 {
-    if !report.has_excused_deadline() || report.score.points_max == 0 {
+fn points_in_average(report: &Report, class_maximum: f64) -> f64 {
+    if !report.has_excused_deadline() || report.score.points_max == 0.0 {
         return report.final_points();
     }
-    report.final_points() * f64::from(class_maximum) / f64::from(report.score.points_max)
+    report.final_points() * class_maximum / report.score.points_max
 }
 
 fn roster_columns(reports: &[Report]) -> Vec<&str> {

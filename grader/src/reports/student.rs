@@ -137,13 +137,14 @@ fn undecided(report: &Report) -> Vec<String> {
 /// The points of a part, and a row for each test that did not pass.
 fn of_part(part: &PartReport) -> Vec<Block> {
     let points = number(part.score.points);
-    let points_max = part.score.points_max;
+    let points_max = number(part.score.points_max);
     let heading = format!("{} {}: {points} of {points_max}", part.part, part.title);
     let mut blocks = vec![Block::Heading(3, heading)];
     let mut rows =
         vec![["test", "points", "virtual clock", "real clock"].map(str::to_owned).into()];
     for test in part.tests.iter().filter(|test| !test.has_passed() && !test.is_missing) {
-        let mut points = format!("{} of {}", number(test.score.points), test.score.points_max);
+        let mut points =
+            format!("{} of {}", number(test.score.points), number(test.score.points_max));
         if 0.0 < test.score.points_undecided {
             let _ = write!(points, ", {} undecided", number(test.score.points_undecided));
         }
@@ -186,7 +187,11 @@ pub(crate) fn headline(report: &Report) -> String {
     }
     let grade = match report.shown_points() {
         Some(points) => {
-            format!("Final grade: {} of {} points. ", number(points), report.score.points_max)
+            format!(
+                "Final grade: {} of {} points. ",
+                number(points),
+                number(report.score.points_max)
+            )
         }
         None => String::new(),
     };
@@ -206,7 +211,11 @@ fn outcome_of_runs(report: &Report) -> String {
                 points => format!(", and {} that no run has decided yet", number(points)),
             };
             let late = late_penalty_text(report).map_or(String::new(), |late| format!(" {late}."));
-            format!("{} of {} points{undecided}.{late}", number(score.points), score.points_max)
+            format!(
+                "{} of {} points{undecided}.{late}",
+                number(score.points),
+                number(score.points_max)
+            )
         }
         Status::NotBegun => "None of its tests has run yet.".to_owned(),
         Status::DoesNotCompile => "It does not compile, so no test was run: 0 points.".to_owned(),

@@ -35,9 +35,9 @@ impl Target<'_> {
     /// The factor that scales the student's points to the column. It depends on the student,
     /// because an excused deadline lowers the maximum.
     fn factor(self, report: &Report) -> f64 {
-        match (self.scale, report.score.points_max) {
-            (None, _) | (_, 0) => 1.0,
-            (Some(theirs), ours) => theirs / f64::from(ours),
+        match self.scale {
+            Some(theirs) if 0.0 < report.score.points_max => theirs / report.score.points_max,
+            _ => 1.0,
         }
     }
 
@@ -63,7 +63,7 @@ impl Target<'_> {
     /// for a part of the work. It needs scaling.
     pub(crate) fn cap(self, report: &Report) -> Option<f64> {
         let maximum = self.column.points_max?;
-        let fits = self.scale.is_some() || f64::from(report.score.points_max) <= maximum;
+        let fits = self.scale.is_some() || report.score.points_max <= maximum;
         (fits && self.is_too_high(report)).then_some(maximum)
     }
 

@@ -100,9 +100,9 @@ fn table(part: &PartReport) -> String {
 }
 
 pub(crate) fn points(score: Score) -> String {
-    let known = score.points_undecided < f64::from(score.points_max) || score.points_max == 0;
+    let known = score.points_undecided < score.points_max || score.points_max == 0.0;
     let got = if known { number(score.points) } else { "?".to_owned() };
-    format!("{got} / {}", score.points_max)
+    format!("{got} / {}", number(score.points_max))
 }
 
 fn time(seconds: f64) -> String {
@@ -175,7 +175,7 @@ fn total(report: &Report) -> String {
     format!(
         "total {} of {} points{undecided}; {run_count} {runs}: {}; {}",
         number(score.points),
-        score.points_max,
+        number(score.points_max),
         counts.join(", "),
         time(report.wall_s)
     )

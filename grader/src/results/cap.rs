@@ -36,6 +36,6 @@ pub(super) fn apply(tests: &mut [&mut TestReport], cap: u32) {
     }
     for test in tests.iter_mut().filter(|test| 0.0 < test.points_waived) {
         let points = test.score.points + test.points_waived;
-        test.score.points = points.min(f64::from(test.score.points_max));
+        test.score.points = points.min(test.score.points_max);
     }
 }

@@ -58,7 +58,7 @@ impl Cause<'_> {
 /// Each failed run of a test, with its share of the lost points.
 fn costs_of_runs(test: &TestReport) -> impl Iterator<Item = Cost<'_>> {
     let failures = || test.runs.iter().filter(|run| run.verdict.is_failure());
-    let lost = f64::from(test.score.points_max) - test.score.points - test.score.points_undecided;
+    let lost = test.score.points_max - test.score.points - test.score.points_undecided;
     let lost_in_full = lost - failures().map(|run| run.minor_cost).sum::<f64>();
     let full_cost =
         lost_in_full.max(0.0) / failures().filter(|it| it.fails_in_full()).count() as f64;

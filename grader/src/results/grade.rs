@@ -69,13 +69,13 @@ impl Report {
     /// missed.
     pub(crate) fn final_share(&self, tests: Score) -> f64 {
         let change = self.final_points() - self.score.points;
-        let lacking = |score: Score| f64::from(score.points_max) - score.points;
+        let lacking = |score: Score| score.points_max - score.points;
         let share = if change < 0.0 {
             tests.points / self.score.points
         } else if 0.0 < lacking(self.score) {
             lacking(tests) / lacking(self.score)
         } else {
-            f64::from(tests.points_max) / f64::from(self.score.points_max.max(1))
+            tests.points_max / self.score.points_max.max(f64::MIN_POSITIVE)
         };
         tests.points + share * change
     }

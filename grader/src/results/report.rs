@@ -22,6 +22,7 @@ use crate::run::verdict::Verdict;
 use crate::sandbox::{Level, Sandbox};
 use crate::students::roster::Cell;
 use crate::students::student::Student;
+use crate::support::text::number;
 
 const FORMAT: u32 = 1;
 const INCOMPLETE: &str = "incomplete: some runs are missing, so these points can still change";
@@ -140,7 +141,7 @@ impl Report {
         let test = |name: &String| TestReport {
             test: name.split_once("::").map_or(name.clone(), |(_, bare)| bare.to_owned()),
             score: Score {
-                points_max: grading.test(name).map_or(0, |test| test.points),
+                points_max: grading.test(name).map_or(0.0, |test| test.points),
                 ..Score::default()
             },
             ..TestReport::default()
@@ -205,9 +206,11 @@ impl Report {
         let mut scale = format!("{:?}", self.weights);
         scale.extend(self.minor_cap.map(|cap| format!("cap {cap}")));
         for part in &self.parts {
-            let tests: Vec<_> =
-                part.tests.iter().map(|it| (&it.test, it.score.points_max)).collect();
-            scale.push_str(&format!("{} {:?} {tests:?}", part.part, part.curve));
+            // The stored versions of a folder contain hashes of this text.
+            let test =
+                |it: &TestReport| format!("({:?}, {})", it.test, number(it.score.points_max));
+            let tests = Vec::from_iter(part.tests.iter().map(test)).join(", ");
+            scale.push_str(&format!("{} {:?} [{tests}]", part.part, part.curve));
         }
         scale
     }
@@ -237,7 +240,7 @@ impl Report {
     /// order in which runs end. A minor failure cancels no run, because a later run may show harm.
     pub(crate) fn leave_out<'a>(&mut self, test: &str, planned: &'a [Run]) -> Vec<&'a Run> {
         let Some(TestReport { runs, score, .. }) = self.test(test) else { return Vec::new() };
-        let has_points = 0 < score.points_max;
+        let has_points = 0.0 < score.points_max;
         let failed = runs.iter().filter(|run| run.clock == Clock::Virtual && run.fails_in_full());
         let failed: Vec<Run> = failed.map(RunReport::run).collect();
         let mut left_out = Vec::new();
@@ -306,7 +309,7 @@ impl Report {
         let verdicts =
             || test.runs.iter().filter(|it| it.clock == Clock::Virtual).map(|it| it.verdict);
         part.curve != Curve::AllOrNothing
-            && 0 < test.score.points_max
+            && 0.0 < test.score.points_max
             && verdicts().any(|verdict| verdict == Verdict::Pass)
             && verdicts().any(Verdict::is_failure)
     }

@@ -1,7 +1,7 @@
 //! Computes points from verdicts; `tests/grading.toml` describes the rules.
 
 use lab_record::Clock;
-use serde::{Deserialize, Serialize};
+use serde::{Deserialize, Serialize, Serializer};
 
 use crate::lab::points::{Curve, PerClock};
 use crate::run::verdict::Verdict;
@@ -10,18 +10,32 @@ use crate::run::verdict::Verdict;
 #[derive(Clone, Copy, Debug, Default, Serialize, Deserialize)]
 pub(crate) struct Score {
     pub(crate) points: f64,
-    pub(crate) points_max: u32,
+    #[serde(serialize_with = "whole_if_possible")]
+    pub(crate) points_max: f64,
     pub(crate) points_undecided: f64,
 }
 
 impl Score {
     pub(super) fn sum(scores: impl Iterator<Item = Score>) -> Score {
-        scores.fold(Score::default(), |sum, score| Score {
+        let sum = scores.fold(Score::default(), |sum, score| Score {
             points: sum.points + score.points,
             points_max: sum.points_max + score.points_max,
             points_undecided: sum.points_undecided + score.points_undecided,
-        })
+        });
+        // The thirds of a part's points must add up to a whole number again.
+        let rounded = |points: f64| (points * 1e9).round() / 1e9;
+        Score { points: rounded(sum.points), points_max: rounded(sum.points_max), ..sum }
     }
+
+    /// `points_max` for a JSON document.
+    pub(crate) fn json_max(self) -> serde_json::Value {
+        whole_if_possible(&self.points_max, serde_json::value::Serializer).unwrap_or_default()
+    }
+}
+
+/// Writes `15` and not `15.0`, which a script that expects an integer would reject.
+fn whole_if_possible<S: Serializer>(points: &f64, to: S) -> Result<S::Ok, S::Error> {
+    if points.fract() == 0.0 { to.serialize_u64(*points as u64) } else { to.serialize_f64(*points) }
 }
 
 /// Runs of one test under one clock.

@@ -60,7 +60,7 @@ impl TestReport {
         // A missing test or an invalid submission has 0 points for certain, so none are undecided.
         let is_open = !self.is_missing && is_valid;
         let share = test_share(&tallies, weights, curve);
-        let points_max = f64::from(self.score.points_max);
+        let points_max = self.score.points_max;
         self.score.points = if is_valid { share.won * points_max } else { 0.0 };
         self.score.points_undecided = if is_open { share.undecided * points_max } else { 0.0 };
         // Score again as if the minor failures had passed. The difference is what they cost.

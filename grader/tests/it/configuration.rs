@@ -24,25 +24,23 @@ fn a_correct_file_is_accepted() {
 }
 
 #[test]
-fn points_must_add_up() {
-    assert_refused(
-        &two_tests().changed("fails = 10", "fails = 7"),
-        "
-error[config]: the points of part 2A add up to 17, and `points` of that part says 20
-  points.toml:17  its 2 tests have 17 together
-run     fix line 17, then the same command again
-means   nothing was graded and no result was changed; exit code 3",
-    );
+fn the_tests_of_a_part_share_its_points() {
+    let fixture = two_tests().changed("fails = 10", "fails = 20");
+    let output = fixture.run(&["--clock", "virtual", "--json", "out.json"]);
+    assert!(output.out.contains("total 6.67 of 20 points"), "{}{}", output.out, output.err);
+    assert!(output.out.contains("0 / 13.33"), "{}", output.out);
+    let json = std::fs::read_to_string(fixture.path("out.json")).expect("the results");
+    assert!(json.contains("\"points_max\": 20,"), "a whole maximum stays an integer");
 }
 
 #[test]
-fn a_wrong_sum_names_the_test_without_points() {
+fn a_part_with_points_needs_a_test_with_points() {
     assert_refused(
-        &two_tests().changed("fails = 10", "fails = 0"),
+        &two_tests().changed("fails = 10", "fails = 0").changed("passes = 10", "passes = 0"),
         "
-error[config]: the points of part 2A add up to 10, and `points` of that part says 20
-  points.toml:21  `2A::fails` has no points; the part's other tests have
-run     fix line 21, then the same command again
+error[config]: part 2A has 20 points to share
+  points.toml:17  none of its tests has points
+run     fix line 17, then the same command again
 means   nothing was graded and no result was changed; exit code 3",
     );
 }

@@ -56,7 +56,7 @@ fn hidden_tests_count_if_the_command_or_the_file_of_points_names_them() {
 fn a_mistake_in_hidden_tests_is_named_and_costs_no_student_anything() {
     for (file, text, folder, says) in [
         ("own/more.rs", "pub const NAME: &str = 1;", "own", "own/more.rs:1:"),
-        ("own/grading.toml", &PART.replace("= 5\n", "= 4\n"), "own", "own/grading.toml:3 "),
+        ("own/grading.toml", &PART.replace("= 5 }", "= 0 }"), "own", "own/grading.toml:3 "),
         ("lab/tests/own/mod.rs", "", "lab/tests/own", "a hand-out could have them"),
         ("lab/.stage", "2A", "own", "this hand-out is staged"),
         ("empty/notes.txt", "", "empty", "there is no file `mod.rs`"),

@@ -169,7 +169,10 @@ fn run_under(
             submission.write();
             let score = submission.report.score;
             let points = number(score.points);
-            progress.line(&format!("{name:30} {points} of {} points{so_far}", score.points_max));
+            progress.line(&format!(
+                "{name:30} {points} of {} points{so_far}",
+                number(score.points_max)
+            ));
             is_decided
         },
     )

@@ -9,6 +9,7 @@ use crate::error::GradeError;
 use crate::lab::points::{Grading, part_of};
 use crate::lab::student_crates;
 use crate::support::files::write_bytes;
+use crate::support::text::number;
 
 /// Replaces `{parts}` by a table of the parts in `grading`, and `{part}` by the one to begin with.
 pub(super) fn fill_in(folder: &Path, grading: &Grading, is_whole: bool) -> Result<(), GradeError> {
@@ -38,8 +39,9 @@ fn table(grading: &Grading) -> String {
         vec!["| part | subject | crates | points | guide |\n|---|---|---|---|---|".to_owned()];
     for (name, part) in grading.parts() {
         let tests = Vec::from_iter(grading.test_names().filter(|test| part_of(test) == name));
-        let points: u32 =
+        let points: f64 =
             tests.iter().filter_map(|name| grading.test(name)).map(|test| test.points).sum();
+        let points = number(points);
         let is_run = |krate: &&str| tests.iter().any(|test| grading.can_run(test, krate));
         let crates = student_crates::names().filter(is_run).map(|krate| format!("`{krate}`"));
         let crates = Vec::from_iter(crates).join(", ");

@@ -132,7 +132,7 @@ impl<'a> Hunt<'a> {
             }
         }
         let score = scored(self.candidate.name, &runs, self.grading).score;
-        f64::from(score.points_max) - score.points
+        score.points_max - score.points
     }
 
     /// The number of seeds for `test` in one round. It is scaled by the runs that the points file

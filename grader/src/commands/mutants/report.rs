@@ -25,7 +25,7 @@ pub(super) fn write(
     let failed = runs.iter().filter(|run| run.verdict.is_failure());
     let data = json!({
         "points": report.score.points,
-        "points_max": report.score.points_max,
+        "points_max": report.score.json_max(),
         "causes": Vec::from_iter(report.causes().iter().map(of_cause)),
         "failures": Vec::from_iter(failed.map(of_run)),
     });

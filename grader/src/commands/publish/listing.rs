@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 
 use super::scale;
 use crate::error::GradeError;
-use crate::reports::number;
+use crate::reports::{class_maximum, number};
 use crate::results::Report;
 use crate::results::ledger::{COLUMN, SCALE, SETTINGS, Settings, Transaction};
 use crate::students::intake::shown;
@@ -44,9 +44,8 @@ pub(super) fn changed_settings(
 }
 
 pub(super) fn new_maximum(before: &[Report], reports: &[Report]) -> Option<String> {
-    let maximum = |reports: &[Report]| reports.iter().map(|report| report.score.points_max).max();
-    let from = maximum(before)?;
-    let to = maximum(reports)?;
+    let from = number(class_maximum(before));
+    let to = number(class_maximum(reports));
     (from != to).then(|| format!("the maximum from {from} to {to} points"))
 }
 
@@ -86,8 +85,7 @@ pub(super) fn doubts(before: &[Report], reports: &[Report]) -> Vec<String> {
         let decision = &report.decision;
         let points_max = report.score.points_max;
         let old = before.get(name);
-        if old.is_none_or(|old| old.grade() != report.grade())
-            && f64::from(points_max) < report.final_points()
+        if old.is_none_or(|old| old.grade() != report.grade()) && points_max < report.final_points()
         {
             doubts.push(format!(
                 "{name} has {} points, and the maximum is {points_max}",

@@ -262,7 +262,7 @@ impl Assignment<'_> {
     /// Both folders read and write the column, so they must agree.
     fn check_scaled(&self) -> Result<(), GradeError> {
         let Target { column, scale, .. } = self.target;
-        let fits = |report: &Report| column.points_max == Some(f64::from(report.score.points_max));
+        let fits = |report: &Report| column.points_max == Some(report.score.points_max);
         if scale.is_some() || self.reports().iter().all(fits) {
             return Ok(());
         }

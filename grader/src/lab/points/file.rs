@@ -15,7 +15,7 @@ use crate::error::{GradeError, Indented};
 use crate::lab::{optional, own_scenarios, student_crates, test_crates};
 use crate::sandbox::Limits;
 
-/// A validated points file: the points of each part add up, and so do the clock weights.
+/// A validated points file: its clock weights add up, and each part with points has a test for them.
 #[derive(Debug)]
 pub(crate) struct Grading {
     /// The path that messages show.
@@ -138,6 +138,13 @@ pub(crate) struct Part {
     tests: BTreeMap<String, Spanned<Test>>,
 }
 
+impl Part {
+    /// The sum of the numbers of its tests.
+    fn weight(&self) -> f64 {
+        self.tests.values().map(|test| test.get_ref().points).sum()
+    }
+}
+
 /// Turns the share of passed runs into the share of points.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
@@ -153,7 +160,7 @@ pub(crate) enum Curve {
 #[derive(Clone, Copy, Debug, Deserialize)]
 #[serde(from = "TestEntry")]
 pub(crate) struct Test {
-    pub(crate) points: u32,
+    pub(crate) points: f64,
     /// How long the test takes under the real clock. The longest tests start first.
     pub(crate) real_time: Duration,
 }
@@ -171,7 +178,7 @@ impl From<TestEntry> for Test {
             TestEntry::Points(points) => (points, 5),
             TestEntry::Timed { points, real_s } => (points, real_s),
         };
-        Test { points, real_time: Duration::from_secs(real_s.into()) }
+        Test { points: points.into(), real_time: Duration::from_secs(real_s.into()) }
     }
 }
 
@@ -289,25 +296,11 @@ impl Grading {
             let what = format!("the curve of part {name} is linear above {percent} percent");
             return Err(self.wrong(what, part.span().start, "at most 99 leaves room for points"));
         }
-        let sum: u64 = tests.values().map(|test| u64::from(test.get_ref().points)).sum();
-        let declared = u64::from(*points.get_ref());
-        if declared == 0 || sum == declared {
-            return Ok(()); // a part with 0 points is not scored, whatever points its tests have
+        if 0 < *points.get_ref() && part.get_ref().weight() == 0.0 {
+            let what = format!("part {name} has {} points to share", points.get_ref());
+            return Err(self.wrong(what, points.span().start, "none of its tests has points"));
         }
-        let what = format!(
-            "the points of part {name} add up to {sum}, and `points` of that part says {declared}"
-        );
-        let without = tests.iter().find(|(_, test)| test.get_ref().points == 0);
-        Err(match without {
-            Some((test, entry)) if sum < declared => {
-                let fact = format!("`{name}::{test}` has no points; the part's other tests have");
-                self.wrong(what, entry.span().start, &fact)
-            }
-            _ => {
-                let fact = format!("its {} tests have {sum} together", tests.len());
-                self.wrong(what, points.span().start, &fact)
-            }
-        })
+        Ok(())
     }
 
     /// Checks that the battery has every test that the file names.
@@ -412,11 +405,13 @@ impl Grading {
         })
     }
 
+    /// The test with this name. The tests of a part share its points in proportion to their numbers.
     pub(crate) fn test(&self, name: &str) -> Option<Test> {
         let (part_name, test) = name.split_once("::")?;
         let part = self.file.part.get(part_name)?.get_ref();
         let test = *part.tests.get(test)?.get_ref();
-        Some(if *part.points.get_ref() == 0 { Test { points: 0, ..test } } else { test })
+        let points = test.points * f64::from(*part.points.get_ref()) / part.weight().max(1.0);
+        Some(Test { points, ..test })
     }
 }
 
