@@ -118,7 +118,7 @@ means   nothing was graded and no result was changed; exit code 3",
 }
 
 #[test]
-fn tests_and_parts_without_a_line_do_not_count_and_get_one_note() {
+fn tests_and_parts_without_a_line_do_not_count_and_only_the_tests_get_a_note() {
     let fixture = Fixture::new(&["passes"]);
     let output = fixture.run(&["--clock", "virtual"]);
     assert!(!output.err.contains("note"), "the file names every test\n{}", output.err);
@@ -127,8 +127,8 @@ fn tests_and_parts_without_a_line_do_not_count_and_get_one_note() {
     let output = fixture.run(&["--clock", "virtual"]);
     assert_eq!((output.code, output.counts().as_str()), (0, "2 runs: 2 passed"), "{}", output.err);
     let notes: Vec<&str> = output.err.lines().filter(|line| line.starts_with("note")).collect();
-    let note = "note    `points.toml` does not name 3 of the battery's tests, so they do not run and \
-                do not count: 2A::fails, part 3A";
+    let note = "note    `points.toml` does not name 1 of the battery's tests, so they do not run and \
+                do not count: 2A::fails";
     assert_eq!(notes, [note]);
 }
 

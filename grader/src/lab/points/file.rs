@@ -12,8 +12,9 @@ use super::errors::{fraction_in, nearest, place, wrong_at};
 use super::late::LatePolicy;
 use super::runs::RunCounts;
 use crate::error::{GradeError, Indented};
-use crate::lab::{optional, own_scenarios, student_crates, test_crates};
+use crate::lab::{student_crates, test_crates};
 use crate::sandbox::Limits;
+use crate::support::print::some_of;
 
 /// A validated points file: its clock weights add up, and each part with points has a test for them.
 #[derive(Debug)]
@@ -320,33 +321,21 @@ impl Grading {
         Ok(())
     }
 
-    /// A sentence about the tests of the battery that the file does not name, if there are any.
+    /// A sentence about the tests that the file's parts lack, if there are any. A course may leave
+    /// out a whole part without a word.
     pub(crate) fn unnamed(&self, listed: &[String]) -> Option<String> {
-        let tests: Vec<&String> = listed
-            .iter()
-            .filter(|name| self.test(name).is_none() && !own_scenarios::has(name))
-            .filter(|name| !optional::has(name) || self.file.part.contains_key(part_of(name)))
-            .collect();
-        let mut names = Vec::new();
-        for test in &tests {
-            let part = part_of(test);
-            let name = if self.file.part.contains_key(part) {
-                (*test).clone()
-            } else {
-                format!("part {part}")
-            };
-            if !names.contains(&name) {
-                names.push(name);
-            }
-        }
-        if names.is_empty() {
+        let is_unnamed = |name: &&String| {
+            self.test(name).is_none() && self.file.part.contains_key(part_of(name))
+        };
+        let tests = Vec::from_iter(listed.iter().filter(is_unnamed));
+        if tests.is_empty() {
             return None;
         }
         Some(format!(
             "`{}` does not name {} of the battery's tests, so they do not run and do not count: {}",
             self.path.display(),
             tests.len(),
-            names.join(", ")
+            some_of(&tests)
         ))
     }
 
