@@ -123,7 +123,10 @@ pub(crate) fn for_submissions(
         let sources = framework.reference()?.only(|krate| krate == student_crates::BASE);
         let home = &runner.scratch().join("hidden");
         let task = BuildTask { home, runner, optimisation: Optimisation::None };
+        let public = self::tests(&framework.battery)?;
         framework.add_hidden_tests(hidden, &sources, task)?;
+        framework.hidden_tests = self::tests(&framework.battery)?;
+        framework.hidden_tests.retain(|test| !public.contains(test));
     }
     check_points(&framework.battery, grading)?;
     Ok(framework)

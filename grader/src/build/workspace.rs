@@ -56,6 +56,8 @@ pub(crate) struct Framework {
     /// A copy of the workspace with the lab's own manifests, if those in `root` differ.
     pub(super) originals: Option<PathBuf>,
     pub(super) hidden: Option<HiddenTests>,
+    /// The names of the hidden tests.
+    pub(crate) hidden_tests: Vec<String>,
     /// The framework's own battery, with the reference.
     pub(crate) battery: PathBuf,
 }
@@ -146,6 +148,7 @@ impl Framework {
         Ok(Framework {
             needed: student_crates::names().collect(),
             hidden: None,
+            hidden_tests: Vec::new(),
             originals: None,
             limits: Mutex::new(grading.file.build.limits()),
             features,

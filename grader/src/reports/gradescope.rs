@@ -8,8 +8,8 @@ use super::{number, tallies};
 use crate::results::{PartReport, Report, Status, TestReport};
 use crate::run::report::PictureLink;
 
-/// The content of the file. Every test is visible: if one were `after_published`, Gradescope would
-/// hide all of it, and the total too.
+/// The content of the file. Gradescope shows a hidden test only after the instructor has published
+/// the grades, and withholds the total until then.
 pub(crate) fn results(report: &Report) -> Value {
     let cases = report.parts.iter().enumerate().flat_map(|(part_number, part)| {
         part.tests.iter().enumerate().map(move |(test_number, test)| {
@@ -19,12 +19,19 @@ pub(crate) fn results(report: &Report) -> Value {
     json!({
         "score": rounded(report.final_points()),
         "execution_time": report.wall_s.round(),
-        "output": summary(report),
+        "output": visible_summary(report),
         "output_format": "text",
         "visibility": "visible",
         "stdout_visibility": "hidden",
         "tests": cases.collect::<Vec<_>>(),
     })
+}
+
+fn visible_summary(report: &Report) -> String {
+    if !report.tests().any(|test| test.is_hidden) {
+        return summary(report);
+    }
+    format!("Without the hidden tests: {}", summary(&report.without_hidden_tests()))
 }
 
 fn case(report: &Report, part: &PartReport, test: &TestReport, number: &str) -> Value {
@@ -39,7 +46,7 @@ fn case(report: &Report, part: &PartReport, test: &TestReport, number: &str) -> 
         "output": output(report, test),
         "output_format": "text",
         "tags": [part.part],
-        "visibility": "visible",
+        "visibility": if test.is_hidden { "after_published" } else { "visible" },
     });
     if trace(test).is_some() {
         case["output_format"] = "ansi".into();

@@ -85,13 +85,23 @@ fn missing_crates(report: &Report) -> Vec<Block> {
     reasons.into_iter().flat_map(blocks).collect()
 }
 
+/// The message of a failed run. A student cannot replay a hidden test.
+fn failure_text(run: &RunReport, is_hidden: bool) -> String {
+    if is_hidden && !run.replay.is_empty() {
+        return run.text.replace(&run.replay, "only your instructor has this hidden test");
+    }
+    run.text.clone()
+}
+
 fn of_cause(cause: &Cause<'_>) -> Vec<Block> {
+    let is_hidden =
+        cause.costs.iter().any(|it| it.test.is_hidden && it.first.test == cause.example.test);
     let mut blocks = vec![
         Block::Paragraph(format!(
             "Its failures cost {}. This is the clearest one:",
             penalty(&cause.costs)
         )),
-        Block::Code(cause.example.text.clone()),
+        Block::Code(failure_text(cause.example, is_hidden)),
     ];
     if let Some(PictureLink::Missing(why)) = &cause.example.picture {
         blocks.push(Block::Paragraph(format!("There is no picture: {why}.")));
@@ -239,7 +249,7 @@ pub(crate) fn of_test(test: &TestReport) -> Option<String> {
         return Some("The submission does not have the crate that this test needs.".to_owned());
     }
     let first = test.first_not_passed()?;
-    let mut text = first.text.trim_end().to_owned();
+    let mut text = failure_text(first, test.is_hidden).trim_end().to_owned();
     let not_passed = test.runs.iter().filter(|run| run.verdict != Verdict::Pass);
     let others = not_passed.filter(|run| run.run() != first.run());
     for run in others.take(10) {

@@ -223,6 +223,17 @@ impl Report {
         report
     }
 
+    /// A copy of the report that says nothing about the hidden tests, or about the final grade.
+    pub(crate) fn without_hidden_tests(&self) -> Self {
+        let mut report = self.clone();
+        report.parts.iter_mut().for_each(|part| part.tests.retain(|test| !test.is_hidden));
+        report.parts.retain(|part| !part.tests.is_empty());
+        report.decision = Decision::default();
+        report.is_real_left_out = false;
+        report.finish(report.interrupted);
+        report
+    }
+
     /// Adds a result. The result of a repeated run replaces the earlier one.
     pub(crate) fn add(&mut self, result: RunReport) {
         if self.status == Status::NotBegun {
@@ -315,7 +326,7 @@ impl Report {
     }
 
     /// Finds a test by its full name, with its part.
-    fn test(&mut self, name: &str) -> Option<&mut TestReport> {
+    pub(crate) fn test(&mut self, name: &str) -> Option<&mut TestReport> {
         self.parts.iter_mut().find_map(|part| {
             let bare = name.strip_prefix(&part.part)?.strip_prefix("::")?;
             part.tests.iter_mut().find(|test| test.test == bare)

@@ -29,6 +29,9 @@ pub(crate) struct TestReport {
     /// Whether the test's crate is missing or does not compile. It then has no runs and no points.
     #[serde(default)]
     pub(crate) is_missing: bool,
+    /// Whether it is one of the instructor's hidden tests.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub(crate) is_hidden: bool,
     /// The errors of its crate, if that does not compile.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) build_errors: Option<String>,

@@ -26,8 +26,10 @@ pub(crate) fn select_among(
             return Err(GradeError::usage(why, "./grade.sh --help"));
         }
     }
+    let selects =
+        |word: &str, name: &str| means(word, name) || grading.companion_of(name) == Some(word);
     let is_selected =
-        |name: &String| words.is_empty() || words.iter().any(|word| means(word, name));
+        |name: &String| words.is_empty() || words.iter().any(|word| selects(word, name));
     let selected: Vec<String> = all.into_iter().filter(is_selected).collect();
     let why = match words {
         _ if !selected.is_empty() => return Ok(selected),

@@ -2,7 +2,7 @@
 
 use std::fs;
 
-use crate::small_lab::{CLAIMING, HONEST, Lab, POINTS};
+use crate::small_lab::{CLAIMING, HONEST, Lab, PANICKING, POINTS};
 
 const PART: &str =
     "[part.2H]\ntitle = \"own\"\npoints = 5\ncurve = \"quadratic\"\ntests = { own = 5 }\n";
@@ -67,4 +67,37 @@ fn a_mistake_in_hidden_tests_is_named_and_costs_no_student_anything() {
         assert!(output.code == 3 && output.err.contains(says), "{}", output.err);
         assert!(!lab.folder.path().join("results").exists());
     }
+}
+
+#[test]
+fn a_grading_stops_if_it_selects_no_hidden_test() {
+    let lab = lab();
+    let output = lab.grade(&["2A", "--hidden", "own"]);
+    assert!(output.code == 3 && output.err.contains("with 2H among its parts"), "{}", output.err);
+    lab.write("points.toml", format!("hidden = \"own\"\n{POINTS}"));
+    assert_eq!(lab.grade(&["2A"]).code, 3);
+
+    lab.write("own/grading.toml", format!("{PART}with = \"2A\"\n"));
+    let output = lab.grade(&["2A"]);
+    assert_eq!(lab.columns("results/scores.csv", &["2H", "total"]), ["5 15"], "{}", output.err);
+    assert_eq!(lab.grade_to("other", &["2A::passes"]).code, 0, "they belong to the whole part");
+    lab.write("own/grading.toml", format!("{PART}with = \"2a\"\n"));
+    assert!(lab.grade(&["2A"]).err.contains("there is no such part"));
+}
+
+#[test]
+fn students_see_no_hidden_result_on_gradescope_and_no_command_that_they_cannot_run() {
+    let lab = lab();
+    lab.submit("ann", PANICKING);
+    lab.grade(&["--hidden", "own"]);
+    let results = lab.json("ann/results.json");
+    let visibility = [0, 1].map(|at| results["tests"][at]["visibility"].clone());
+    assert_eq!(visibility, ["visible", "after_published"]);
+    let output = results["output"].as_str().expect("text");
+    assert!(output.contains("0 of 10 points") && !output.contains("2 tests"), "{output}");
+    assert!(lab.read("ann/report.md").contains("./grade.sh replay 2A::passes"));
+
+    lab.grade_to("only", &["2H", "--hidden", "own"]);
+    let report = lab.read("../only/ann/report.md");
+    assert!(report.contains("2H::own") && !report.contains("./grade.sh replay"), "{report}");
 }

@@ -67,14 +67,14 @@ fn new_points_count_if_they_are_named_and_each_changed_grade_is_listed() {
 #[test]
 fn hidden_tests_are_remembered_also_for_a_replay() {
     let class = Class::new();
-    let main_with = r#"pub fn main_with(tampers: fn() -> bool, _: &[&str]) {
-        if std::env::args().any(|arg| arg == "--list") { println!("2H::own: test\n2B::passes: test") }
+    let main_with = r#"pub fn main_with(tampers: fn() -> bool, own: &[&str]) {
+        if std::env::args().any(|arg| arg == "--list") { own.iter().for_each(|it| println!("{it}: test")) }
         main(tampers)
     }"#;
     class.lab.write("lab/tests/src/lib.rs", format!("{CLAIMING}{main_with}"));
     class.lab.write("lab/tests/grading.toml", crate::small_lab::POINTS);
     class.lab.write("lab/tests/tests/battery.rs", crate::hidden::BINDING);
-    class.lab.write("own/mod.rs", "pub const TESTS: &[&str] = &[];\n");
+    class.lab.write("own/mod.rs", "pub const TESTS: &[&str] = &[\"2H::own\"];\n");
     let part =
         "[part.2H]\ntitle = \"own\"\npoints = 5\ncurve = \"quadratic\"\ntests = { own = 5 }\n";
     class.lab.write("own/grading.toml", part);

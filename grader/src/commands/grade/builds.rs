@@ -1,5 +1,6 @@
 //! Builds the batteries of submissions.
 
+use std::collections::BTreeSet;
 use std::fs;
 use std::path::PathBuf;
 use std::sync::Arc;
@@ -15,6 +16,7 @@ use crate::build::submission::BuildTask;
 use crate::build::workspace::{Framework, NotBuilt};
 use crate::commands::cli::GradeArgs;
 use crate::error::{GradeError, Indented};
+use crate::lab::points::part_of;
 use crate::reports::counted;
 use crate::reports::progress::until;
 use crate::run::plan::Plan;
@@ -58,6 +60,33 @@ impl<'a> Builder<'a> {
             runner,
             is_checked: AtomicBool::new(false),
         })
+    }
+
+    /// Fails if there are hidden tests, but the plan has none of them. Unless `--hidden` asks for
+    /// them, they may belong to other parts.
+    pub(super) fn check_hidden_tests(&self, is_asked: bool) -> Result<(), GradeError> {
+        let Plan { grading, tests, .. } = self.plan;
+        let hidden = &self.framework.hidden_tests;
+        let Some(folder) = &grading.hidden else { return Ok(()) };
+        let are_for_others =
+            !hidden.is_empty() && hidden.iter().all(|it| grading.companion_of(it).is_some());
+        if tests.iter().any(|test| hidden.contains(test)) || (are_for_others && !is_asked) {
+            return Ok(());
+        }
+        let folder = folder.display();
+        let why = format!("none of the hidden tests in `{folder}` is selected");
+        let with_points = hidden.iter().filter(|test| grading.test(test).is_some());
+        let parts = Vec::from_iter(BTreeSet::from_iter(with_points.map(|test| part_of(test))));
+        let instead = if parts.is_empty() {
+            format!("the same command, after you have given them points in {folder}/grading.toml")
+        } else {
+            format!(
+                "the same command with {} among its parts\n        \
+                 or write `with = \"PART\"` under each hidden part, to grade it whenever PART is named",
+                parts.join(" ")
+            )
+        };
+        Err(GradeError::usage(why, &instead))
     }
 
     /// The folder of the batteries.

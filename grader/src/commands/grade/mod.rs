@@ -143,6 +143,9 @@ fn grade_folder(args: &GradeArgs, ledger: &mut Transaction) -> Result<u8, GradeE
     let runner = Runner::open(plan.grading.file.limits, sandbox)?;
     let mut builder = Builder::prepare(args, &plan, groups.len(), &runner)?;
 
+    if old.is_none() || args.battery.hidden.is_some() || args.battery.grading.is_some() {
+        builder.check_hidden_tests(args.battery.hidden.is_some())?;
+    }
     if settings.has_own_secret() {
         secret::keep(&plan.seeds, &out)?;
     }

@@ -24,6 +24,7 @@ pub(crate) struct Setting<'a> {
     pub(super) head: Head,
     reference: Reference,
     hidden_hash: Option<String>,
+    hidden_tests: Vec<String>,
 }
 
 impl<'a> Setting<'a> {
@@ -54,7 +55,15 @@ impl<'a> Setting<'a> {
             ..Head::new(all).of_share(shard)
         };
         let reference = Reference::of_project(&framework.root);
-        Ok(Setting { plan, sandbox, ledger, head, reference, hidden_hash: framework.hidden_hash() })
+        Ok(Setting {
+            plan,
+            sandbox,
+            ledger,
+            head,
+            reference,
+            hidden_hash: framework.hidden_hash(),
+            hidden_tests: framework.hidden_tests.clone(),
+        })
     }
 
     /// Fills in the fields of `report` that describe the student and the settings.
@@ -62,6 +71,9 @@ impl<'a> Setting<'a> {
         report.submission.clone_from(&entry.name);
         report.student = Some(entry.student.clone());
         report.hidden_tests.clone_from(&self.hidden_hash);
+        for name in &self.hidden_tests {
+            report.test(name).into_iter().for_each(|test| test.is_hidden = true);
+        }
         report.late_policy = self.plan.grading.late_policy().map(<[u32]>::to_vec);
         report.secret = self.head.settings.get(Head::SECRET).cloned();
         report.roster.clone_from(&entry.cells);

@@ -12,7 +12,7 @@ use super::errors::{fraction_in, nearest, place, wrong_at};
 use super::late::LatePolicy;
 use super::runs::RunCounts;
 use crate::error::{GradeError, Indented};
-use crate::lab::{student_crates, test_crates};
+use crate::lab::{optional, student_crates, test_crates};
 use crate::sandbox::Limits;
 use crate::support::print::some_of;
 
@@ -132,6 +132,8 @@ pub(crate) struct Part {
     /// The student crate that the part's tests need. This is for parts that an instructor adds.
     #[serde(rename = "crate")]
     krate: Option<Spanned<String>>,
+    /// The part whose name also selects this one. This is for hidden parts.
+    with: Option<Spanned<String>>,
     runs: Option<RunCounts>,
     /// The tests that also run under the real clock if a grading uses both. `None` means all.
     real_tests: Option<Spanned<Vec<String>>>,
@@ -277,13 +279,20 @@ impl Grading {
     }
 
     fn check_part(&self, name: &str, part: &Spanned<Part>) -> Result<(), GradeError> {
-        let Part { points, curve, tests, real_tests, krate, .. } = part.get_ref();
+        let Part { points, curve, tests, real_tests, krate, with, .. } = part.get_ref();
         if let Some(krate) = krate
             && !student_crates::has(krate.get_ref())
         {
             let what = format!("part {name} needs the crate `{}`", krate.get_ref());
             let fact = format!("submissions only have {}", student_crates::folders());
             return Err(self.wrong(what, krate.span().start, &fact));
+        }
+        if let Some(other) = with
+            && !self.file.part.contains_key(other.get_ref())
+            && optional::parts(|test| part_of(test) == other.get_ref()).is_empty()
+        {
+            let what = format!("part {name} is graded with `{}`", other.get_ref());
+            return Err(self.wrong(what, other.span().start, "there is no such part"));
         }
         if let Some(named) = real_tests
             && let Some(test) = named.get_ref().iter().find(|test| !tests.contains_key(*test))
@@ -337,6 +346,11 @@ impl Grading {
             tests.len(),
             some_of(&tests)
         ))
+    }
+
+    /// The part whose name also selects `test`.
+    pub(crate) fn companion_of(&self, test: &str) -> Option<&str> {
+        Some(self.file.part.get(part_of(test))?.get_ref().with.as_ref()?.get_ref())
     }
 
     /// The crate that the part of `test` names with its key `crate`.
