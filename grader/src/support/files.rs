@@ -74,6 +74,14 @@ pub(crate) fn write_bytes(bytes: &[u8], path: &Path) -> Result<(), GradeError> {
     written.map_err(GradeError::not_written(path))
 }
 
+pub(crate) const GITIGNORE: &str = ".gitignore";
+
+/// Keeps `folder` out of any repository around it, unless it has its own rules.
+pub(crate) fn ignore_in_git(folder: &Path) -> Result<(), GradeError> {
+    let path = folder.join(GITIGNORE);
+    if path.exists() { Ok(()) } else { write_bytes(b"*\n", &path) }
+}
+
 /// Moves a file or a folder, and creates missing parent folders.
 pub(crate) fn move_to(from: &Path, to: &Path) -> Result<(), GradeError> {
     let made = to.parent().map_or(Ok(()), fs::create_dir_all);

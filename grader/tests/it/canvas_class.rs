@@ -147,7 +147,7 @@ impl Class {
         fn add(path: &Path, files: &mut BTreeMap<PathBuf, Vec<u8>>) {
             for entry in fs::read_dir(path).into_iter().flatten().flatten() {
                 match fs::read(entry.path()) {
-                    _ if [".new", ".lock", ".secret"]
+                    _ if [".new", ".lock", ".secret", ".gitignore"]
                         .iter()
                         .any(|name| entry.file_name() == *name) => {}
                     Ok(bytes) => drop(files.insert(entry.path(), bytes)),

@@ -35,6 +35,7 @@ mod modules;
 mod mutants;
 mod optional;
 mod pictures;
+mod privacy;
 mod recipes;
 mod release_files;
 mod releases;

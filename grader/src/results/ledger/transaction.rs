@@ -13,7 +13,9 @@ use super::journal::{self, Journal};
 use super::{DEADLINES, Lock, NEW, PREVIOUS, stored};
 use crate::error::GradeError;
 use crate::results::{FILE, PICTURES};
-use crate::support::files::{have_same_content, move_to, names_in, remove, write_bytes};
+use crate::support::files::{
+    GITIGNORE, have_same_content, ignore_in_git, move_to, names_in, remove, write_bytes,
+};
 
 /// Names in `.new` for a copy that is not complete yet, and for the record of the command.
 const COPY: &str = ".copy";
@@ -44,6 +46,7 @@ impl Transaction {
             let graded = BTreeSet::new();
             let mut transaction = Transaction { folder, touched, graded, locks, is_new_folder };
             transaction.tidy();
+            ignore_in_git(transaction.folder())?;
             work(&mut transaction)
         });
         done.map_err(|error| match error {
@@ -219,6 +222,9 @@ impl Drop for Transaction {
         }
         self.locks.clear();
         if self.is_new_folder {
+            if names_in(&self.folder) == [GITIGNORE] {
+                let _ = remove(&self.folder.join(GITIGNORE));
+            }
             let _ = fs::remove_dir(&self.folder); // only if it is empty
         }
     }
