@@ -25,7 +25,7 @@ pub(crate) fn summary(reports: &[Report]) -> Value {
             "submission": report.submission,
             "status": report.status,
             "message": report.message,
-            "remarks": report.remarks,
+            "remarks": Vec::from_iter(report.remarks.iter().chain(&report.similarity)),
             "exit_code": report.exit_code,
             "parts": parts.collect::<Vec<_>>(),
             "roster": roster.collect::<Value>(),
@@ -101,7 +101,8 @@ pub(crate) fn text(all: &[Report]) -> String {
         }
         // Skip the routine remark "the upload `...` counts", which nearly every upload from a
         // learning platform has.
-        for remark in report.all_remarks().filter(|remark| !remark.ends_with("` counts")) {
+        let remarks = report.all_remarks().filter(|remark| !remark.ends_with("` counts"));
+        for remark in remarks.chain(report.similarity.clone()) {
             text.push_str(&format!("note    {name}: {remark}\n"));
         }
     }

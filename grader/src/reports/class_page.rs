@@ -6,6 +6,7 @@ use serde_json::{Value, json};
 
 use super::{
     class_maximum, counts_in_average, late_penalty_text, mixed, points_in_average, roster_columns,
+    similarity,
 };
 use crate::results::{Passes, Report};
 use crate::run::report::RunReport;
@@ -46,6 +47,7 @@ fn class(reports: &[Report]) -> Value {
         ("decision", Report::explained_decisions),
         ("handed in", Report::lateness),
         ("sandbox", Report::missing_sandbox),
+        ("similarity", similarity),
     ];
     marks.retain(|(_, mark)| reports.iter().any(|report| !mark(report).is_empty()));
     let columns = Columns {

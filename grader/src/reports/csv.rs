@@ -2,7 +2,7 @@
 
 use csv::{Terminator, WriterBuilder};
 
-use super::{mixed, number, part_names, roster_columns};
+use super::{mixed, number, part_names, roster_columns, similarity};
 use crate::results::Report;
 use crate::support::text::without_formula;
 
@@ -21,6 +21,7 @@ const OWN: &[&str] = &[
     "grader_lateness",
     "grader_decision",
     "grader_sandbox",
+    "grader_similarity",
 ];
 
 pub(crate) fn table(reports: &[Report]) -> String {
@@ -36,6 +37,7 @@ pub(crate) fn table(reports: &[Report]) -> String {
         ("grader_lateness", reports.iter().map(Report::lateness).collect()),
         ("grader_decision", reports.iter().map(Report::explained_decisions).collect()),
         ("grader_sandbox", reports.iter().map(Report::missing_sandbox).collect()),
+        ("grader_similarity", reports.iter().map(similarity).collect()),
     ];
     remarks.retain(|(_, cells)| cells.iter().any(|cell| !cell.is_empty()));
 

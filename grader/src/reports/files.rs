@@ -15,8 +15,8 @@ use crate::results::{self, Report};
 use crate::support::files::{remove, write_bytes};
 
 const PAGE: &str = "report.html";
-/// A hidden file with the decisions that a student's report files show. `is_outdated` compares it
-/// with the current decisions.
+/// A hidden file with the facts in a student's report files that do not come from the log.
+/// `is_outdated` compares it with the current ones.
 const SHOWN_DECISION: &str = ".decision";
 
 /// Writes the report about one submission in every format.
@@ -25,9 +25,20 @@ pub(crate) fn write_submission(report: &Report, folder: &Path) -> Result<(), Gra
     write_views(report, folder)
 }
 
+fn facts_beyond_log(report: &Report) -> String {
+    report.decisions_in(ToString::to_string)
+}
+
 fn is_outdated(report: &Report, folder: &Path) -> bool {
+    // Up to release 0.9.0, the report has the remark that only the instructor may read.
+    let has_private = |remark: &String| {
+        fs::read_to_string(folder.join("results.json")).is_ok_and(|text| text.contains(remark))
+    };
+    if report.similarity.as_ref().is_some_and(has_private) {
+        return true;
+    }
     let shown = fs::read_to_string(folder.join(SHOWN_DECISION)).unwrap_or_default();
-    shown != report.explained_decisions() || !folder.join(PAGE).exists()
+    shown != facts_beyond_log(report) || !folder.join(PAGE).exists()
 }
 
 fn write_again(report: &Report, folder: &Path) -> Result<(), GradeError> {
@@ -40,7 +51,7 @@ fn write_again(report: &Report, folder: &Path) -> Result<(), GradeError> {
 }
 
 fn write_views(report: &Report, folder: &Path) -> Result<(), GradeError> {
-    match report.explained_decisions().as_str() {
+    match facts_beyond_log(report).as_str() {
         "" => remove(&folder.join(SHOWN_DECISION))?,
         decision => write_text(decision, &folder.join(SHOWN_DECISION))?,
     }

@@ -76,6 +76,10 @@ fn points_in_average(report: &Report, class_maximum: f64) -> f64 {
     report.final_points() * class_maximum / report.score.points_max
 }
 
+fn similarity(report: &Report) -> String {
+    report.similarity.clone().unwrap_or_default()
+}
+
 fn roster_columns(reports: &[Report]) -> Vec<&str> {
     let mut columns = Vec::new();
     for cell in reports.iter().flat_map(|report| &report.roster) {

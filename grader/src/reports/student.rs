@@ -174,7 +174,7 @@ fn of_part(part: &PartReport) -> Vec<Block> {
 /// The result, the reason if there were no runs, and further remarks.
 pub(crate) fn summary(report: &Report) -> String {
     let mut text = headline(report);
-    if !report.message.is_empty() {
+    if !report.message.is_empty() && report.status != Status::NotMatched {
         let _ = write!(text, "\n\n{}", report.message.trim_end());
     }
     for cause in report.causes() {

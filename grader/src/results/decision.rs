@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use serde::Serialize;
+use serde::{Serialize, Serializer};
 
 use crate::students::intake::shown;
 
@@ -102,6 +102,11 @@ impl Decision {
     pub(crate) fn without_reason(self, reason: &str) -> Self {
         let others = self.reason.split("; ").filter(|it| *it != reason);
         Decision { reason: Vec::from_iter(others).join("; "), ..self }
+    }
+
+    /// Serialises the decision for a file in the student's folder, so with an empty reason.
+    pub(super) fn serialize_for_student<S: Serializer>(&self, to: S) -> Result<S::Ok, S::Error> {
+        Decision { reason: String::new(), ..self.clone() }.serialize(to)
     }
 
     /// The decision with its reason, for the instructor.

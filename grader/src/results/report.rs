@@ -46,6 +46,9 @@ pub(crate) struct Report {
     #[serde(skip)]
     pub(crate) is_incomplete: bool,
     pub(crate) remarks: Vec<String>,
+    /// A remark for the instructor alone, if the code resembles the reference solution.
+    #[serde(skip)]
+    pub(crate) similarity: Option<String>,
     pub(crate) sandbox: Level,
     /// `used` if cgroups limited the memory and the tasks of runs, otherwise `none`.
     pub(crate) cgroups: String,
@@ -105,6 +108,7 @@ pub(crate) struct Report {
     pub(crate) deadline: String,
     /// The instructor's decision. It comes from `decisions.csv`, and is never stored in a log.
     #[serde(skip_deserializing, skip_serializing_if = "Decision::is_empty")]
+    #[serde(serialize_with = "Decision::serialize_for_student")]
     pub(crate) decision: Decision,
     /// The final points, if there is a decision.
     #[serde(skip_deserializing, skip_serializing_if = "Option::is_none")]

@@ -48,6 +48,9 @@ pub(crate) fn report(folder: &Path) -> Result<Report, GradeError> {
     })?;
     report.secret = head.settings.get(Head::SECRET).cloned();
     report.sources = head.sources;
+    // Up to release 0.9.0, the log has this remark among those that the student reads.
+    let is_private = |it: &mut String| it.starts_with("it contains code from the public reference");
+    report.similarity = report.remarks.extract_if(.., is_private).last();
     if head.is_scored {
         return Ok(report);
     }

@@ -20,6 +20,7 @@ impl Report {
         report.message.clear();
         report.is_incomplete = false;
         report.remarks.clear();
+        report.similarity = None;
         report.roster.clear();
         report.late = None;
         report.student = None;
@@ -122,6 +123,10 @@ impl Report {
                 ));
             }
             return;
+        }
+        if let Some(remark) = &report.similarity {
+            let earlier = self.similarity.take().map_or(String::new(), |it| it + "; ");
+            self.similarity = Some(format!("{earlier}{deadline}: {remark}"));
         }
         if !report.missing_sandbox().is_empty() {
             self.sandbox = report.sandbox;

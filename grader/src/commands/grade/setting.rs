@@ -106,9 +106,9 @@ impl<'a> Setting<'a> {
             Ok(sources) => {
                 // For kept sources, the remarks were copied from the earlier report above.
                 if matches!(entry.work, Work::Sent(_)) {
-                    taken.remarks.extend(self.reference.remark(&sources));
                     taken.remarks.extend(sources.remarks.iter().cloned());
                 }
+                taken.similarity = self.reference.remark(&sources);
                 taken.sources = Some(sources);
             }
             Err(refusal) => {
@@ -128,4 +128,5 @@ pub(super) struct Taken {
     pub(super) status: Status,
     pub(super) message: String,
     pub(super) remarks: Vec<String>,
+    pub(super) similarity: Option<String>,
 }

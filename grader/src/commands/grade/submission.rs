@@ -127,12 +127,13 @@ impl Submission {
         setting: &Setting<'_>,
     ) -> Result<(Self, Workplace), GradeError> {
         let Setting { plan, sandbox, ledger, .. } = *setting;
-        let Taken { sources, status, message, remarks } = setting.take(entry);
+        let Taken { sources, status, message, remarks, similarity } = setting.take(entry);
         let mut submission = Submission::of_sources(&entry.name, sources, plan, sandbox);
         let Submission { report, open, sources, .. } = &mut submission;
         report.status = status;
         report.message = message;
         report.remarks = remarks;
+        report.similarity = similarity;
         report.sources = Some(sources.as_deref().map_or(String::new(), Sources::digest));
         setting.describe(entry, report);
         match &sources {

@@ -9,7 +9,7 @@ use super::source::{Line, Role, Source, latest};
 use crate::error::{GradeError, Indented};
 use crate::results::ledger::{
     COLUMN, EXPORTS, Exports, LINEAGE, Lineage, OFFERS, OVERWRITTEN, Offers, Part, ROSTER, SCALE,
-    SECRET, SETTINGS,
+    SECRET, SETTINGS, SIMILARITIES, Similarities,
 };
 use crate::results::{Decisions, Report};
 use crate::run::shard::Shard;
@@ -152,6 +152,7 @@ impl Shares {
     /// The name and the content of each hidden file of the merged folder.
     pub(super) fn records(&self) -> Result<Vec<(&'static str, Vec<u8>)>, GradeError> {
         let mut records = vec![(LINEAGE, self.lineage.bytes())];
+        records.extend(Similarities::bytes_of(self.computed()).map(|bytes| (SIMILARITIES, bytes)));
         for name in [SETTINGS, SECRET, ROSTER, COLUMN, SCALE, OVERWRITTEN] {
             let path = match name {
                 SETTINGS => self.settings.clone(),

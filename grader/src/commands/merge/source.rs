@@ -5,7 +5,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 use crate::error::GradeError;
-use crate::results::ledger::{COLUMN, Lineage, Part, ROSTER};
+use crate::results::ledger::{COLUMN, Lineage, Part, ROSTER, SIMILARITIES, Similarities};
 use crate::results::{self, Decisions, Head, Report};
 use crate::students::roster::Roster;
 
@@ -51,7 +51,8 @@ impl Role {
 impl Source {
     /// Reads the results folder of one deadline.
     pub(super) fn read(folder: &Path, role: Role) -> Result<Self, GradeError> {
-        let reports = results::reports(folder)?;
+        let mut reports = results::reports(folder)?;
+        Similarities::read(&folder.join(SIMILARITIES))?.mark(&mut reports);
         let mut decisions = role.decisions(folder)?;
         decisions.bind(&reports);
         Source::new(folder, role, reports, decisions)

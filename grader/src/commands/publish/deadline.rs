@@ -9,14 +9,19 @@ use super::scale;
 use crate::error::GradeError;
 use crate::reports::gradebook::{self, Sheet};
 use crate::reports::{feedback, files, lateness, part_names};
-use crate::results::ledger::{COLUMN, OFFERS, Offers, ROSTER, SCALE, Transaction};
+use crate::results::ledger::{
+    COLUMN, OFFERS, Offers, ROSTER, SCALE, SIMILARITIES, Similarities, Transaction,
+};
 use crate::results::{self, Report};
 use crate::students::lms::GradeColumn;
 use crate::students::roster::Roster;
 use crate::support::print::remark;
 
 /// The report of each student in the folder of a deadline, by name.
-pub(super) fn students(ledger: &Transaction, fresh: Vec<Report>) -> Vec<Report> {
+pub(super) fn students(
+    ledger: &Transaction,
+    fresh: Vec<Report>,
+) -> Result<Vec<Report>, GradeError> {
     let mut fresh: BTreeMap<String, Report> =
         fresh.into_iter().map(|report| (report.submission.clone(), report)).collect();
     let mut reports = Vec::new();
@@ -35,14 +40,19 @@ pub(super) fn students(ledger: &Transaction, fresh: Vec<Report>) -> Vec<Report> 
             Err(error) => remark!("{error}"),
         }
     }
-    reports
+    Similarities::read(&ledger.path(SIMILARITIES))?.mark(&mut reports);
+    Ok(reports)
 }
 
 impl Draft<'_> {
     /// Applies the decisions, and writes the reports and the gradebook. Returns the reports for the
     /// tables.
     pub(super) fn finish_deadline(&mut self) -> Result<Vec<Report>, GradeError> {
-        let reports = students(self.ledger, std::mem::take(&mut self.outcome.fresh));
+        let reports = students(self.ledger, std::mem::take(&mut self.outcome.fresh))?;
+        match Similarities::bytes_of(reports.iter()) {
+            Some(bytes) => self.ledger.write(SIMILARITIES, &bytes)?,
+            None => self.ledger.remove(SIMILARITIES)?,
+        }
         self.decisions.bind(&reports);
         for (subject, attempt) in &self.outcome.choices {
             self.decisions.choose(subject, attempt.clone());

@@ -37,7 +37,7 @@ pub(crate) fn lines(ledger: &Transaction) -> Result<Vec<Report>, GradeError> {
     let mut decisions = Decisions::applied(ledger.folder())?;
     let reports = match Term::read(&ledger.path(DEADLINES))? {
         Some(term) => term.join(&mut decisions).reports,
-        None => students(ledger, Vec::new()),
+        None => students(ledger, Vec::new())?,
     };
     Ok(decisions.apply(reports))
 }

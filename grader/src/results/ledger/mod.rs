@@ -8,6 +8,7 @@
 //! * `lineage`: the versions by which `merge` compares copies of the folder.
 //! * `offers`: the grades that the grader has written to the folder's gradebook files.
 //! * `exports`: the grades that it has seen in the learning platform's exports.
+//! * `similarities`: the submissions that resemble the reference solution.
 
 mod books;
 mod exports;
@@ -17,6 +18,7 @@ mod lineage;
 mod lock;
 mod offers;
 mod settings;
+mod similarities;
 mod stored;
 mod transaction;
 
@@ -26,6 +28,7 @@ pub(crate) use lineage::{Lineage, Part};
 pub(crate) use lock::Lock;
 pub(crate) use offers::Offers;
 pub(crate) use settings::{Flags, PointsFile, Secret, Settings};
+pub(crate) use similarities::Similarities;
 pub(crate) use transaction::Transaction;
 
 pub(crate) const NEW: &str = ".new";
@@ -54,3 +57,4 @@ pub(crate) const APPLIED: &str = ".decisions.csv";
 /// Copies of the tables as the grader has written them.
 pub(crate) const WRITTEN: &str = ".written";
 pub(crate) const LINEAGE: &str = ".lineage.json";
+pub(crate) const SIMILARITIES: &str = ".similarities.json";
