@@ -9,6 +9,8 @@ pub(crate) const KEY_BYTES_MAX: usize = 1 << 10;
 pub(crate) const VALUE_BYTES_MAX: usize = 64 << 10;
 /// The first line and the headers of an HTTP request.
 pub(crate) const HEAD_BYTES_MAX: usize = 16 << 10;
+/// A header has at least three bytes, so only the size of the head limits their number.
+pub(crate) const HEADERS_MAX: usize = HEAD_BYTES_MAX / 3;
 pub(crate) const HTTP_CONNECTIONS_MAX: usize = 256;
 /// How long an HTTP client may take to send the head of its next request, and then the body.
 pub(crate) const HTTP_READ_TIMEOUT: Duration = Duration::from_secs(10);

@@ -17,7 +17,7 @@ use super::guard::Guard;
 use super::messages::{Refusal, Request, Response};
 use super::unsupported;
 use crate::error::Error;
-use crate::limits::{HEAD_BYTES_MAX, HTTP_CONNECTIONS_MAX, HTTP_READ_TIMEOUT};
+use crate::limits::{HEAD_BYTES_MAX, HEADERS_MAX, HTTP_CONNECTIONS_MAX, HTTP_READ_TIMEOUT};
 use crate::output::warn;
 
 /// How many connections above the limit can be sent a refusal at the same time. Further ones are
@@ -90,7 +90,7 @@ async fn accept(listener: &TcpListener) -> TcpStream {
 fn settings() -> http1::Builder {
     let mut settings = http1::Builder::new();
     settings.timer(TokioTimer::new()).header_read_timeout(HTTP_READ_TIMEOUT);
-    settings.max_buf_size(HEAD_BYTES_MAX).half_close(true);
+    settings.max_buf_size(HEAD_BYTES_MAX).max_headers(HEADERS_MAX).half_close(true);
     settings
 }
 

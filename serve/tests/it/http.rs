@@ -63,6 +63,16 @@ fn each_limit_is_reached_and_each_refusal_has_its_reason() {
 }
 
 #[test]
+fn only_the_size_of_the_headers_is_limited() {
+    let single = Single::new();
+    let server = single.start();
+    for (count, status) in [(150, 200), (2000, 200), (3000, 431)] {
+        let headers = format!("Host: localhost\r\n{}", "a: b\r\n".repeat(count));
+        assert_eq!(server.ask_with("GET /status", &headers, b"").0, status, "{count} headers");
+    }
+}
+
+#[test]
 fn only_a_value_that_fits_is_asked_for() {
     let single = Single::new();
     let server = single.start();
