@@ -7,6 +7,7 @@ use clap::{Args, Parser, value_parser};
 use crate::address::Address;
 use crate::error::Error;
 use crate::limits::SERVERS_MAX;
+use crate::members::FolderId;
 
 const AFTER_HELP: &str = "There is no authentication: everybody who reaches a port can read and \
                           change everything.\nSee docs/real-cluster.md.";
@@ -51,6 +52,10 @@ pub(crate) struct ServeArgs {
     /// Accept a folder that was written with other addresses in --peers
     #[arg(long)]
     pub(crate) moved: bool,
+
+    /// This server's earlier folder is gone for good. The error that refuses the server has its ID
+    #[arg(long = "lost-folder", value_name = "ID")]
+    pub(crate) lost_folders: Vec<FolderId>,
 
     #[command(flatten)]
     pub(crate) service: ServiceArgs,
@@ -103,6 +108,10 @@ pub(crate) struct ClusterArgs {
     /// Keep the servers' data and output in this folder [default: a temporary one]
     #[arg(long, value_name = "DIR")]
     pub(crate) data: Option<PathBuf>,
+
+    /// A server's earlier folder is gone for good. The error that refuses the server has its ID
+    #[arg(long = "lost-folder", value_name = "ID", requires = "data")]
+    pub(crate) lost_folders: Vec<FolderId>,
 
     /// Serve no page. Run clients while servers are killed, restarted and partitioned, and check
     /// that their history is linearizable. This earns no points

@@ -4,6 +4,7 @@ use std::io;
 use std::path::PathBuf;
 
 use crate::disk::DiskError;
+use crate::members::WrongFolder;
 use crate::output::complain;
 
 // These exit codes mean the same as the grader's.
@@ -33,6 +34,9 @@ pub(crate) enum Error {
 
     #[error("error[disk]: {0}")]
     Disk(#[from] DiskError),
+
+    #[error("error[disk]: {}", wrong_folder(.0))]
+    WrongFolder(WrongFolder),
 
     #[error(
         "error[server]: {0}\n\
@@ -79,9 +83,30 @@ impl Error {
             Self::StudentCode(_) | Self::ServerEnded(_) | Self::CheckFailed(_) => FAILED,
             Self::CheckInconclusive(_) => INCONCLUSIVE,
             Self::Disk(DiskError::Write { .. }) | Self::NotWritten { .. } => NOT_WRITTEN,
-            Self::Usage(_) | Self::Listen { .. } | Self::PortTaken { .. } | Self::Disk(_) => USAGE,
+            Self::Usage(_)
+            | Self::Listen { .. }
+            | Self::PortTaken { .. }
+            | Self::Disk(_)
+            | Self::WrongFolder(_) => USAGE,
             Self::System { .. } => NO_PROCESS,
             Self::Interrupted => INTERRUPTED,
         }
     }
+}
+
+fn wrong_folder(wrong: &WrongFolder) -> String {
+    let server = wrong.server;
+    let flags = wrong.flags();
+    let (what, place) = if wrong.is_lost {
+        (format!("the folder of server {server} was declared lost"), " an empty folder and")
+    } else {
+        (format!("the other servers know server {server} with another folder"), "")
+    };
+    format!(
+        "{what}, so it lacks votes and entries\n\
+         run     the same command with the folder that server {server} had last; check --data\n        \
+         only if that folder is gone for good: the same command with{place}{flags}\n\
+         means   the server is refused. With that flag, the cluster can lose acknowledged writes, so \
+         first read\n        \"A rejected or lost folder\" in docs/real-cluster.md"
+    )
 }

@@ -3,6 +3,9 @@
 //! Addresses cannot tell clusters apart: students copy the same ports, and one cluster may spell its
 //! addresses differently on each machine. So each data folder has a random ID, and the servers tell
 //! each other the IDs that they know.
+//!
+//! Raft is safe only if a server remembers its votes and entries. So a server may use another
+//! folder only after the operator has declared its earlier ones lost.
 
 use std::collections::BTreeSet;
 
@@ -16,6 +19,26 @@ pub(crate) struct Members {
     /// For each server, including this one, the IDs of the folders that it has used in this
     /// cluster.
     known: Vec<BTreeSet<FolderId>>,
+    /// The known folders that the operator has declared lost, each with its server.
+    #[serde(default)]
+    lost: BTreeSet<(usize, FolderId)>,
+}
+
+/// Why a server must not take part with the folder that it has.
+#[derive(Debug, PartialEq, Eq)]
+pub(crate) struct WrongFolder {
+    pub(crate) server: usize,
+    /// Whether the folder itself was declared lost.
+    pub(crate) is_lost: bool,
+    /// The server's other folders that nobody has declared lost.
+    pub(crate) others: Vec<FolderId>,
+}
+
+impl WrongFolder {
+    /// The flags that declare the other folders lost.
+    pub(crate) fn flags(&self) -> String {
+        self.others.iter().map(|folder| format!(" --lost-folder {folder}")).collect()
+    }
 }
 
 impl Members {
@@ -23,7 +46,7 @@ impl Members {
     pub(crate) fn new(me: usize, server_count: usize) -> Self {
         let own = rand::random();
         let known = (0..server_count).map(|server| (server == me).then_some(own));
-        Self { own, known: known.map(BTreeSet::from_iter).collect() }
+        Self { own, known: known.map(BTreeSet::from_iter).collect(), lost: BTreeSet::new() }
     }
 
     pub(crate) fn server_count(&self) -> usize {
@@ -50,16 +73,43 @@ impl Members {
             && of_both.all(|(ours, theirs)| ours.is_disjoint(theirs))
     }
 
-    /// Adds what `other` knows. Returns the servers that turn out to have had another folder.
-    pub(crate) fn learn(&mut self, other: &Self) -> Vec<usize> {
-        let mut replaced = Vec::new();
-        for (server, (ours, theirs)) in self.known.iter_mut().zip(&other.known).enumerate() {
-            if !ours.is_empty() && !theirs.is_subset(ours) {
-                replaced.push(server);
-            }
+    /// Records that `server` had this folder, and must never use it again.
+    pub(crate) fn declare_lost(&mut self, server: usize, folder: FolderId) {
+        if let Some(folders) = self.known.get_mut(server) {
+            folders.insert(folder);
+            self.lost.insert((server, folder));
+        }
+    }
+
+    /// The folders of `server`, other than `folder`, that are not lost.
+    pub(crate) fn other_folders(&self, server: usize, folder: FolderId) -> Vec<FolderId> {
+        let known = self.known.get(server).into_iter().flatten().copied();
+        known.filter(|it| *it != folder && !self.lost.contains(&(server, *it))).collect()
+    }
+
+    /// Checks that `server` may take part with `folder`.
+    pub(crate) fn check(&self, server: usize, folder: FolderId) -> Result<(), WrongFolder> {
+        let is_lost = self.lost.contains(&(server, folder));
+        let others = self.other_folders(server, folder);
+        if is_lost || !others.is_empty() {
+            return Err(WrongFolder { server, is_lost, others });
+        }
+        Ok(())
+    }
+
+    /// All that the two know together.
+    pub(crate) fn joined_with(&self, other: &Self) -> Self {
+        let mut all = self.clone();
+        for (ours, theirs) in all.known.iter_mut().zip(&other.known) {
             ours.extend(theirs);
         }
-        replaced
+        all.lost.extend(&other.lost);
+        all
+    }
+
+    /// A number that grows whenever this server learns something.
+    pub(crate) fn revision(&self) -> usize {
+        self.known.iter().map(BTreeSet::len).sum::<usize>() + self.lost.len()
     }
 }
 
@@ -70,10 +120,7 @@ mod tests {
     /// New servers of a cluster of five that have met each other.
     fn met<const N: usize>(servers: [usize; N]) -> [Members; N] {
         let alone = servers.map(|me| Members::new(me, 5));
-        alone.clone().map(|mut one| {
-            assert!(alone.iter().all(|other| one.learn(other).is_empty()), "nothing is replaced");
-            one
-        })
+        alone.clone().map(|one| alone.iter().fold(one, |all, other| all.joined_with(other)))
     }
 
     #[test]
@@ -91,15 +138,30 @@ mod tests {
     }
 
     #[test]
-    fn a_new_folder_may_replace_one_and_all_notice_it_once() {
-        let [mut first, mut away, lost] = met([0, 1, 2]);
+    fn a_new_folder_counts_only_once_the_old_one_is_declared_lost() {
+        let [first, away, old] = met([0, 1, 2]);
         let [mut new] = met([2]);
-        assert!(!first.are_strangers_to(&new));
-        assert_eq!(
-            [first.learn(&new), new.learn(&first), first.learn(&new)],
-            [vec![2], vec![2], vec![]]
-        );
-        assert!(!away.are_strangers_to(&new) && !first.are_strangers_to(&lost));
-        assert_eq!(away.learn(&new), [2]);
+        assert_eq!(first.check(2, old.own), Ok(()));
+        let refused = WrongFolder { server: 2, is_lost: false, others: vec![old.own] };
+        assert_eq!(first.joined_with(&new).check(2, new.own), Err(refused));
+
+        new.declare_lost(2, old.own);
+        let first = first.joined_with(&new);
+        assert_eq!(first.check(2, new.own), Ok(()));
+        assert_eq!(away.joined_with(&new).check(2, new.own), Ok(()), "it was down meanwhile");
+        let refused = WrongFolder { server: 2, is_lost: true, others: vec![new.own] };
+        assert_eq!(first.joined_with(&old).check(2, old.own), Err(refused));
+    }
+
+    #[test]
+    fn a_flag_that_stays_in_a_script_excuses_no_further_folder() {
+        let [first, old] = met([0, 2]);
+        let [second, third] = [(); 2].map(|()| {
+            let [mut new] = met([2]);
+            new.declare_lost(2, old.own);
+            new
+        });
+        let all = first.joined_with(&second).joined_with(&third);
+        assert_eq!(all.check(2, third.own).map_err(|it| it.others), Err(vec![second.own]));
     }
 }

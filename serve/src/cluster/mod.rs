@@ -2,9 +2,10 @@
 //!
 //! * `start` runs the page or the check, and ends all processes afterwards
 //! * `servers` is the cluster, and `process` one of its servers
-//! * `ports` finds the ports of its servers
+//! * `ports` finds the ports of its servers, and `folders` checks their data
 //! * `page` answers the browser; the page's own files are in `serve/page/`
 
+mod folders;
 mod page;
 mod ports;
 mod process;

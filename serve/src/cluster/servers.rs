@@ -14,6 +14,7 @@ use serde::Serialize;
 use serde::de::DeserializeOwned;
 use tokio::time::{Instant, sleep, timeout};
 
+use super::folders;
 use super::ports::{self, Reservation};
 use super::process::Process;
 use crate::address::{self, Address};
@@ -21,6 +22,7 @@ use crate::args::ServiceArgs;
 use crate::error::Error;
 use crate::http::Client;
 use crate::inside::Inside;
+use crate::members::FolderId;
 use crate::output::complain;
 use crate::server::{Role, Status};
 use crate::sign::{self, Sign};
@@ -57,9 +59,11 @@ impl Cluster {
     pub(super) fn new(
         count: u8,
         folder: &Path,
+        lost_folders: &[FolderId],
         service: ServiceArgs,
         page_port: Option<u16>,
     ) -> Result<Self, Error> {
+        let lost_folders = folders::check(folder, count, lost_folders)?;
         let program = std::env::current_exe().map_err(Error::system("find this program"))?;
         let mut reservations =
             ports::reserve(2 * usize::from(count)).map_err(Error::system("find ports"))?;
@@ -84,7 +88,8 @@ impl Cluster {
                 service.timeout,
             );
             let mut args: Vec<OsString> = args.split(' ').map(OsString::from).collect();
-            args.push(folder.join(format!("server-{me}")).into());
+            args.push(folders::of_server(folder, me).into());
+            args.extend(lost_folders[me].iter().map(|it| format!("--lost-folder={it}").into()));
             args.extend(service.snapshot_above.map(|it| format!("--snapshot-above={it}").into()));
             let log = folder.join(format!("server-{me}.log"));
             Mutex::new(Process::new(program.clone(), args, log))

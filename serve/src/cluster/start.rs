@@ -19,7 +19,8 @@ pub(crate) fn run(args: ClusterArgs) -> Result<(), Error> {
     let page = if args.check { None } else { Some(listen()?) };
     let (folder, mut temporary) = folder(&args).map_err(Error::system("make the data folder"))?;
     let page_port = Some(args.http.port).filter(|port| !args.check && *port != 0);
-    let cluster = Arc::new(Cluster::new(args.servers, &folder, args.service, page_port)?);
+    let cluster =
+        Arc::new(Cluster::new(args.servers, &folder, &args.lost_folders, args.service, page_port)?);
     if let Some(page) = &page {
         cluster.show();
         // Ignore a failure: it only makes another command's error about a taken port less specific.

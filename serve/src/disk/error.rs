@@ -4,6 +4,7 @@ use std::io;
 use std::path::PathBuf;
 
 use super::format::{Flaw, Owner};
+use crate::members::FolderId;
 
 #[derive(Debug, thiserror::Error)]
 pub(crate) enum DiskError {
@@ -41,10 +42,18 @@ pub(crate) enum DiskError {
 
     #[error(
         "{path} {why}\n\
-         run     the same command without that file: the server then learns its peers again\n\
+         run     the same command without that file. The folder then gets a new ID, and the server \
+         asks for --lost-folder\n\
          means   the server did not start; no data was changed"
     )]
     Members { path: PathBuf, why: String },
+
+    #[error(
+        "{path} is the folder {id}, which --lost-folder declares lost\n\
+         run     the same command without `--lost-folder {id}`\n\
+         means   the server did not start; no data was changed"
+    )]
+    NotLost { path: PathBuf, id: FolderId },
 
     #[error(
         "cannot save to {path}: {source}\n\

@@ -9,7 +9,7 @@ use fs4::{FileExt, TryLockError};
 use super::error::DiskError;
 use super::format::{self, Contents, Owner};
 use super::members_file::MembersFile;
-use crate::members::Members;
+use crate::members::{FolderId, Members};
 
 pub(super) const DATA_FILE: &str = "raftlab.data";
 /// The lock has a file of its own, because the data file is sometimes replaced.
@@ -55,6 +55,28 @@ impl Folder {
         let members = members.unwrap_or_else(new_members);
         Ok(Self { path: path.to_owned(), owner, contents, is_empty, members, _lock: lock })
     }
+
+    /// Records that this folder replaces the one with the ID `lost`.
+    pub(crate) fn declare_lost(&mut self, lost: FolderId) -> Result<(), DiskError> {
+        if lost == self.members.own {
+            return Err(DiskError::NotLost { path: self.path.clone(), id: lost });
+        }
+        self.members.declare_lost(self.owner.me as usize, lost);
+        Ok(())
+    }
+}
+
+/// The members in the folder of server `me`, without locking it. `None` if it will get a new ID.
+pub(crate) fn members_in(
+    path: &Path,
+    me: u8,
+    server_count: u8,
+) -> Result<Option<Members>, DiskError> {
+    if !path.join(DATA_FILE).exists() {
+        return Ok(None);
+    }
+    let owner = Owner { me: me.into(), server_count: server_count.into(), peers_checksum: 0 };
+    MembersFile::new(path).read(owner)
 }
 
 fn lock(folder: &Path) -> Result<File, DiskError> {

@@ -12,7 +12,7 @@ use super::sync::{sync_file, sync_folder};
 use crate::members::Members;
 
 pub(super) const MEMBERS_FILE: &str = "raftlab.members";
-const FORMAT: u64 = 1;
+const FORMAT: u64 = 2;
 
 #[derive(Serialize, Deserialize)]
 struct Stored<T> {
@@ -60,14 +60,21 @@ impl MembersFile {
 fn decode(bytes: &[u8], owner: Owner) -> Result<Members, String> {
     let damaged = |error| format!("is damaged: {error}");
     let stored: Stored<serde_json::Value> = serde_json::from_slice(bytes).map_err(damaged)?;
-    if stored.format != FORMAT {
+    if !(1..=FORMAT).contains(&stored.format) {
         return Err(format!(
-            "has format {}, and this release reads only format {FORMAT}",
+            "has format {}, and this release reads only formats 1 to {FORMAT}",
             stored.format
         ));
     }
-    let members: Members = serde_json::from_value(stored.members).map_err(damaged)?;
-    let fits = members.server_count() as u64 == owner.server_count
-        && members.knows(owner.me as usize, members.own);
+    let mut members: Members = serde_json::from_value(stored.members).map_err(damaged)?;
+    let me = owner.me as usize;
+    if stored.format == 1 {
+        // Format 1 declares no folder lost. Its cluster has accepted this one in place of the others.
+        for earlier in members.other_folders(me, members.own) {
+            members.declare_lost(me, earlier);
+        }
+    }
+    let fits =
+        members.server_count() as u64 == owner.server_count && members.knows(me, members.own);
     if fits { Ok(members) } else { Err(format!("does not belong to {owner}")) }
 }

@@ -17,7 +17,7 @@ mod tests;
 mod writer;
 
 pub(crate) use error::DiskError;
-pub(crate) use folder::{Addresses, Folder};
+pub(crate) use folder::{Addresses, Folder, members_in};
 pub(crate) use format::Owner;
 pub(crate) use members_file::MembersFile;
 pub(crate) use tail::Tail;

@@ -116,6 +116,20 @@ fn a_folder_of_format_1_opens() {
     assert_eq!(open(folder.path()).expect("it opens").contents, contents(&state, b"snapshot 2"));
 }
 
+#[test]
+fn members_of_each_format_tell_a_lost_folder_from_its_replacement() {
+    let fixtures = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/fixtures");
+    for name in ["format-1.members", "format-2.members"] {
+        let folder = tempfile::tempdir().expect("a folder");
+        fs::copy(fixtures.join("format-1.data"), folder.path().join(DATA_FILE)).expect("a copy");
+        fs::copy(fixtures.join(name), folder.path().join(MEMBERS_FILE)).expect("a copy");
+        let mut opened = open(folder.path()).expect("it opens");
+        assert_eq!(opened.members.check(1, u64::MAX), Ok(()), "{name}");
+        assert!(opened.members.check(1, 7).is_err_and(|it| it.is_lost), "{name}");
+        assert!(opened.declare_lost(u64::MAX).is_err(), "a folder in use is not lost");
+    }
+}
+
 /// Never regenerate this fixture either.
 #[test]
 fn members_of_format_1_open_and_count_only_with_their_data() {
@@ -129,7 +143,7 @@ fn members_of_format_1_open_and_count_only_with_their_data() {
 
     for (text, reason) in [
         ("", "is damaged"),
-        (r#"{"format":2,"members":0}"#, "has format 2"),
+        (r#"{"format":3,"members":0}"#, "has format 3"),
         (r#"{"format":1,"members":{"own":1,"known":[[1],[],[]]}}"#, "does not belong to server 1"),
     ] {
         fs::write(folder.path().join(MEMBERS_FILE), text).expect("a file");

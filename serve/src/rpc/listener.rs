@@ -84,13 +84,17 @@ fn answer_connection(
     handler: &impl Handler,
     network: &Network,
 ) -> Result<(), Refusal> {
-    let Some(caller) = answer_opening(connection, network)? else { return Ok(()) };
+    let Some(greeting) = answer_opening(connection, network)? else { return Ok(()) };
+    let caller = greeting.from;
+    // The caller has our members by now, so it can tell its operator why it is refused.
+    network.membership.admit(caller, &greeting.members)?;
     connection.set_read_timeout(RPC_IDLE_TIMEOUT).map_err(FrameError::Io)?;
     loop {
         let body = connection.receive(FRAME_BYTES_MAX)?;
         if !network.reaches(caller) {
             return Ok(());
         }
+        network.membership.check(caller, greeting.members.own)?;
         let request = Request::decode(&body).ok_or(Unanswered::NoService)?;
         let reply = handler.answer(caller, &request)?;
         if !network.reaches(caller) {
@@ -100,26 +104,29 @@ fn answer_connection(
     }
 }
 
-/// Answers the first frame. Returns the number of the caller, if requests follow.
-fn answer_opening(connection: &mut Connection, network: &Network) -> Result<Option<u8>, Refusal> {
+/// Answers the first frame. Returns the greeting, if requests follow.
+fn answer_opening(
+    connection: &mut Connection,
+    network: &Network,
+) -> Result<Option<Greeting>, Refusal> {
     let opening = match connection.receive(Opening::BYTES_MAX) {
         Ok(body) => Opening::decode(&body).ok_or(Refusal::NoPeer)?,
         Err(error @ FrameError::Io(_)) => return Err(error.into()),
         Err(_) => return Err(Refusal::NoPeer),
     };
-    let (caller, reply) = match opening {
+    let (greeting, reply) = match opening {
         Opening::Greeting(greeting) => {
-            admit(&greeting, network)?;
-            (Some(greeting.from), message::to_json(&network.membership.members()))
+            confirm(&greeting, network)?;
+            (Some(greeting), message::to_json(&network.membership.members()))
         }
         Opening::FolderIdRequest => (None, network.membership.members().own.to_le_bytes().to_vec()),
         Opening::OtherVersion => return Err(Refusal::OtherVersion),
     };
     connection.send(|to| message::write_reply(to, &reply))?;
-    Ok(caller)
+    Ok(greeting)
 }
 
-fn admit(greeting: &Greeting, network: &Network) -> Result<(), Refusal> {
+fn confirm(greeting: &Greeting, network: &Network) -> Result<(), Refusal> {
     let to = greeting.to;
     let their_count = greeting.members.server_count();
     let me = network.me;
@@ -127,5 +134,5 @@ fn admit(greeting: &Greeting, network: &Network) -> Result<(), Refusal> {
     if (to, their_count) != (me, our_count) {
         return Err(Refusal::OtherServer { to, their_count, me, our_count });
     }
-    Ok(network.membership.admit(greeting.from, &greeting.members)?)
+    Ok(network.membership.confirm(greeting.from, &greeting.members)?)
 }

@@ -5,8 +5,8 @@ use parking_lot::Mutex;
 use super::connection::Connection;
 use super::message::{self, Opening};
 use crate::address::Address;
-use crate::members::{FolderId, Members};
-use crate::output::alert;
+use crate::error::Error;
+use crate::members::{FolderId, Members, WrongFolder};
 
 pub(crate) struct Membership {
     me: u8,
@@ -38,6 +38,12 @@ pub(super) enum Stranger {
          that --listen of server {caller} accepts calls to that address"
     )]
     Unconfirmed { caller: u8, me: u8, address: Address },
+    #[error(
+        "server {} has another folder than before, so it lacks its votes and entries; its own \
+         output says what to do",
+        .0.server
+    )]
+    WrongFolder(WrongFolder),
 }
 
 impl Membership {
@@ -54,9 +60,13 @@ impl Membership {
         self.members.lock().clone()
     }
 
-    /// Admits server `caller`, which knows the members `theirs`. If its folder is unknown, this
-    /// server calls back its address in `--peers`, and that folder must answer.
-    pub(super) fn admit(&self, caller: u8, theirs: &Members) -> Result<(), Stranger> {
+    pub(super) fn revision(&self) -> usize {
+        self.members.lock().revision()
+    }
+
+    /// Confirms that server `caller`, which knows the members `theirs`, is of this cluster. If its
+    /// folder is unknown, this server calls back its address in `--peers`, and that folder must answer.
+    pub(super) fn confirm(&self, caller: u8, theirs: &Members) -> Result<(), Stranger> {
         let me = self.me;
         let ours = self.members();
         if ours.are_strangers_to(theirs) {
@@ -70,41 +80,32 @@ impl Membership {
                 None => return Err(Stranger::Unconfirmed { caller, me, address }),
             }
         }
-        self.learn(theirs);
         Ok(())
     }
 
-    /// Adds the members that a peer knows, after one of the two has admitted the other.
-    pub(super) fn learn(&self, theirs: &Members) {
+    /// Checks the folders of this server and of `peer`, and adds the members that `peer` knows. Both
+    /// ends of a connection call this before its first request.
+    ///
+    /// If this server has the wrong folder, its process ends. Otherwise it could still form a
+    /// majority with peers that have never heard of its earlier folder.
+    pub(super) fn admit(&self, peer: u8, theirs: &Members) -> Result<(), Stranger> {
         let mut members = self.members.lock();
-        let before = members.clone();
-        let replaced = members.learn(theirs);
-        if *members != before {
-            (self.keep)(&members);
+        let all = members.joined_with(theirs);
+        if let Err(wrong) = all.check(self.me.into(), all.own) {
+            Error::WrongFolder(wrong).exit();
         }
-        drop(members);
-        for server in replaced {
-            alert(self.describe_replacement(server, &before));
+        // A refused folder is not recorded, so the right one can return without a flag.
+        all.check(peer.into(), theirs.own).map_err(Stranger::WrongFolder)?;
+        if all != *members {
+            (self.keep)(&all);
+            *members = all;
         }
+        Ok(())
     }
 
-    fn describe_replacement(&self, server: usize, before: &Members) -> String {
-        let what = if server == usize::from(self.me) && !before.has_met_others() {
-            format!(
-                "the other servers know server {server} with another folder. Either its data is \
-                 gone, or --peers names somebody else's cluster"
-            )
-        } else if server == usize::from(self.me) {
-            format!(
-                "server {server} has also run with another folder, and this one lacks its saves"
-            )
-        } else {
-            format!("server {server} has come back with another folder")
-        };
-        format!(
-            "{what}.\n        A server that forgets its votes and entries can make its cluster \
-             LOSE ACKNOWLEDGED WRITES. See docs/real-cluster.md"
-        )
+    /// Checks an admitted peer again. A third server may have told of its earlier folder since.
+    pub(super) fn check(&self, peer: u8, folder: FolderId) -> Result<(), Stranger> {
+        self.members.lock().check(peer.into(), folder).map_err(Stranger::WrongFolder)
     }
 }
 

@@ -9,8 +9,8 @@ use super::frame::{self, FrameError};
 use crate::members::Members;
 
 /// The prefixes of a connection's first frame. The number in them is the version of the protocol.
-const GREETING: &[u8] = b"raftlab rpc 2\n";
-const FOLDER_ID_REQUEST: &[u8] = b"raftlab rpc 2?";
+const GREETING: &[u8] = b"raftlab rpc 3\n";
+const FOLDER_ID_REQUEST: &[u8] = b"raftlab rpc 3?";
 const ANY_VERSION: &[u8] = b"raftlab rpc ";
 /// The last byte of an answer says whether the rest is a reply, or the reason for a refusal.
 const REPLY: u8 = 0;

@@ -4,7 +4,7 @@
 //! other call, and calls are unordered, as in the simulated network.
 //!
 //! * `peer` is the caller's side, and `listener` passes requests to a `handler`
-//! * `membership` keeps out the servers of other clusters
+//! * `membership` keeps out the servers of other clusters, and those with a wrong folder
 //! * `lanes` bounds the bytes in flight
 //! * `message` defines the protocol's messages, and `frame` and `connection` transmit them
 

@@ -12,6 +12,7 @@ use tokio::sync::Semaphore;
 use super::connection::Connection;
 use super::frame::FrameError;
 use super::lanes::Lanes;
+use super::membership::Stranger;
 use super::message::{self, Greeting, Opening, Request};
 use super::network::Network;
 use crate::address::Address;
@@ -28,7 +29,7 @@ pub(crate) struct Peer {
     address: Address,
     network: Arc<Network>,
     /// The idle connections, each with the time when its last call ended. The newest is last.
-    idle: Mutex<Vec<(Connection, Instant)>>,
+    idle: Mutex<Vec<(Greeted, Instant)>>,
     calls: Semaphore,
     lanes: Lanes,
     /// Whether the last attempt to connect timed out, as with a machine that has no power.
@@ -36,6 +37,13 @@ pub(crate) struct Peer {
     /// The permit for the one call that may try to connect to a silent peer. The other calls fail
     /// at once.
     probe: Semaphore,
+}
+
+/// A connection that is ready for requests.
+struct Greeted {
+    connection: Connection,
+    /// The revision of the members in its greeting.
+    revision: usize,
 }
 
 #[derive(Debug, thiserror::Error)]
@@ -51,6 +59,8 @@ enum CallError {
     Refused(String),
     #[error("its answer is not that of a server")]
     NoServer,
+    #[error(transparent)]
+    Stranger(#[from] Stranger),
     #[error("{0}")]
     Frame(FrameError),
 }
@@ -95,14 +105,15 @@ impl Peer {
         self.check_network()?;
         let _call = self.calls.try_acquire().map_err(|_| CallError::TooManyCalls)?;
         let _room = self.lanes.enter(method, args.len()).ok_or(CallError::Lost)?;
-        let mut connection = match self.take_idle() {
-            Some(connection) => connection,
+        let mut greeted = match self.take_idle() {
+            Some(greeted) => greeted,
             None => self.connect()?,
         };
+        let connection = &mut greeted.connection;
         let sent = connection.send(|to| Request::write(to, method, args)).map_err(CallError::from);
-        let reply = sent.and_then(|()| read_reply(&mut connection));
+        let reply = sent.and_then(|()| read_reply(connection));
         match reply {
-            Ok(_) => self.idle.lock().push((connection, Instant::now())),
+            Ok(_) => self.idle.lock().push((greeted, Instant::now())),
             // If the peer has restarted, each of its old connections would lose another call.
             Err(_) => self.idle.lock().clear(),
         }
@@ -115,15 +126,17 @@ impl Peer {
     }
 
     /// Takes the most recently used idle connection. First closes those that the peer may be about
-    /// to close.
-    fn take_idle(&self) -> Option<Connection> {
+    /// to close, and those with an outdated greeting: the peer must hear of every folder that votes.
+    fn take_idle(&self) -> Option<Greeted> {
+        let revision = self.network.membership.revision();
         let mut idle = self.idle.lock();
+        idle.retain(|(greeted, _)| greeted.revision == revision);
         let old_count = idle.partition_point(|(_, since)| RPC_IDLE_TIMEOUT / 2 < since.elapsed());
         idle.drain(..old_count);
-        idle.pop().map(|(connection, _)| connection)
+        idle.pop().map(|(greeted, _)| greeted)
     }
 
-    fn connect(&self) -> Result<Connection, CallError> {
+    fn connect(&self) -> Result<Greeted, CallError> {
         let probe = self.probe.try_acquire();
         if probe.is_err() && self.is_silent.load(Relaxed) {
             return Err(CallError::Lost);
@@ -134,16 +147,17 @@ impl Peer {
         connection
     }
 
-    fn connect_and_greet(&self) -> Result<Connection, CallError> {
+    fn connect_and_greet(&self) -> Result<Greeted, CallError> {
         let connection = Connection::open(&self.address).map_err(CallError::UnknownHost)?;
         let mut connection = connection.ok_or(CallError::Lost)?;
         let Network { me, membership, .. } = &*self.network;
         let greeting = Greeting { from: *me, to: self.number, members: membership.members() };
+        let revision = greeting.members.revision();
         connection.send(|to| Opening::Greeting(greeting).write(to))?;
         let members = serde_json::from_slice(&read_reply(&mut connection)?);
-        membership.learn(&members.map_err(|_| CallError::NoServer)?);
+        membership.admit(self.number, &members.map_err(|_| CallError::NoServer)?)?;
         connection.set_read_timeout(CALL_TIMEOUT).map_err(FrameError::Io)?;
-        Ok(connection)
+        Ok(Greeted { connection, revision })
     }
 }
 

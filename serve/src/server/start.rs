@@ -65,7 +65,10 @@ fn prepare(args: &ServeArgs) -> Result<Resources, Error> {
         peers_checksum: crc32fast::hash(address::list(&args.peers).as_bytes()).into(),
     };
     let addresses = if args.moved { Addresses::Moved } else { Addresses::Same };
-    let folder = Folder::open(&args.data, owner, addresses)?;
+    let mut folder = Folder::open(&args.data, owner, addresses)?;
+    for lost in &args.lost_folders {
+        folder.declare_lost(*lost)?;
+    }
     let for_peers = match &args.listen {
         Some(address) => address.listen("--listen")?,
         None => args.peers[usize::from(args.me)].listen("--peers")?,

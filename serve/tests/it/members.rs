@@ -2,10 +2,11 @@
 
 use std::fs::{self, File};
 use std::path::PathBuf;
+use std::process::Command;
 
 use tempfile::TempDir;
 
-use crate::common::{Running, eventually, free_port, serve};
+use crate::common::{PROGRAM, Running, eventually, free_port, run, serve};
 
 /// The folders of a cluster of three, and the files with the warnings of its servers.
 struct Folders(TempDir);
@@ -73,39 +74,90 @@ fn a_folder_of_another_cluster_with_the_same_addresses_is_refused() {
     assert_eq!(our_servers[0].ask("GET /kv/k", "").1, "ours");
 }
 
+/// Runs a command that must be refused for its folder, and returns the flag that its error offers.
+fn refusal(command: &mut Command, reason: &str) -> [String; 2] {
+    let (code, output) = run(command);
+    assert!(code == Some(3) && output.contains(reason), "{reason}: {code:?} {output}");
+    let (_, rest) = output.split_once("--lost-folder ").expect("the flag");
+    ["--lost-folder", rest.split_whitespace().next().expect("an ID")].map(str::to_owned)
+}
+
+const ANOTHER_FOLDER: &str = "the other servers know server 1 with another folder";
+
 #[test]
-fn only_a_server_that_has_lost_its_data_gets_the_loud_warning() {
+fn a_mistyped_folder_is_refused_and_loses_no_write() {
     let folders = Folders::new();
     let peers = peers();
-    // One cluster may spell its addresses in several ways.
-    let spelled = format!("localhost:{peers}");
-    let first = folders.start(0, &peers);
-    for is_first_start in [true, false] {
-        let second = folders.start(1, &spelled);
-        assert_eq!(
-            second.output.contains("the folder is empty"),
-            is_first_start,
-            "{}",
-            second.output
-        );
-        assert_eq!(second.ask("PUT /kv/k", "v").0, 204);
-        assert!([0, 1].into_iter().all(|me| !folders.output(me).contains("WARNING")));
-    }
-
-    let kept = folders.data(1).with_extension("kept");
-    fs::rename(folders.data(1), &kept).expect("its folder");
-    let second = folders.start(1, &spelled);
+    // Server 1 joins last, so the follower can hear of it only from the leader.
+    let [first, third] = [0, 2].map(|me| folders.start(me, &peers));
+    assert_eq!(first.ask("PUT /kv/x", "old").0, 204);
+    let second = folders.start(1, &peers);
     assert!(second.output.contains("the folder is empty"), "{}", second.output);
-    folders.says(1, "WARNING the other servers know server 1 with another folder");
-    folders.says(0, "WARNING server 1 has come back with another folder");
-    assert!(first.ask("GET /status", "").1.contains("LOSE ACKNOWLEDGED WRITES"));
+    let has_heard_of_all = || {
+        let members = fs::read_to_string(folders.data(2).join("raftlab.members"));
+        !members.expect("its members").contains("[],")
+    };
+    eventually("server 2 knows all folders", has_heard_of_all);
+    drop(third);
+    assert_eq!(first.ask("PUT /kv/x", "new").0, 204);
+    drop((first, second));
 
+    let third = folders.start(2, &peers);
+    let mistyped = folders.data(1).with_extension("mistyped");
+    for _ in ["it is new", "it has been used"] {
+        refusal(&mut serve(1, &peers, &mistyped), ANOTHER_FOLDER);
+    }
+    // One cluster may spell its addresses in several ways.
+    let mut right = serve(1, &format!("localhost:{peers}"), &folders.data(1));
+    let _second = Running::start(right.arg("--moved"));
+    assert_eq!(third.ask("GET /kv/x", "").1, "new");
+}
+
+#[test]
+fn a_new_folder_replaces_one_that_is_declared_lost() {
+    let folders = Folders::new();
+    let peers = peers();
+    let [first, second] = [0, 1].map(|me| folders.start(me, &peers));
+    assert_eq!(first.ask("PUT /kv/k", "v").0, 204);
+    drop((first, second));
+    let first = folders.start(0, &peers);
+    let old = folders.data(1).with_extension("old");
+    fs::rename(folders.data(1), &old).expect("its folder");
+
+    let flag = refusal(&mut serve(1, &peers, &folders.data(1)), ANOTHER_FOLDER);
+    let second = Running::start(serve(1, &peers, &folders.data(1)).args(&flag));
+    assert_eq!(first.ask("GET /kv/k", "").1, "v");
     drop(second);
-    fs::remove_dir_all(folders.data(1))
-        .and_then(|()| fs::rename(kept, folders.data(1)))
-        .expect("back");
-    let _second = folders.start(1, &spelled);
-    folders.says(1, "WARNING server 1 has also run with another folder");
+    let second = folders.start(1, &peers);
+    assert_eq!(second.ask("PUT /kv/k", "w").0, 204, "the flag is needed only once");
+    drop(second);
+
+    refusal(&mut serve(1, &peers, &old), "was declared lost");
+    refusal(serve(1, &peers, &old.with_extension("third")).args(&flag), ANOTHER_FOLDER);
+}
+
+#[test]
+fn a_cluster_with_missing_folders_starts_only_if_they_are_declared_lost() {
+    let folder = tempfile::tempdir().expect("a folder");
+    let cluster = || {
+        let mut command = Command::new(PROGRAM);
+        command.args(["cluster", "3", "--http", "0", "--timeout", "60", "--data"]);
+        command.arg(folder.path());
+        command
+    };
+    let running = Running::start(&mut cluster());
+    for server in 0..3 {
+        assert_eq!(running.ask(&format!("PUT /servers/{server}/kv?k"), "v").0, 204);
+    }
+    drop(running);
+    let [second, third] = ["server-1", "server-2"].map(|name| folder.path().join(name));
+    let away = folder.path().join("away");
+    fs::remove_dir_all(second).and_then(|()| fs::rename(&third, &away)).expect("the folders");
+
+    let flag = refusal(&mut cluster(), ANOTHER_FOLDER);
+    refusal(cluster().args(&flag), "know server 2 with another folder");
+    fs::rename(away, third).expect("the folder");
+    assert_eq!(Running::start(cluster().args(&flag)).ask("GET /kv/k", "").1, "v");
 }
 
 #[test]
