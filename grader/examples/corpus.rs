@@ -57,8 +57,15 @@ fn main() -> ExitCode {
     let status = grader.status().expect("the grader runs");
 
     let mut wrong = Vec::new();
-    let all_pass = specimens.iter().all(|specimen| has_all_points(&result(&out, &specimen.name)));
-    let code = i32::from(!all_pass);
+    let results = Vec::from_iter(specimens.iter().map(|specimen| result(&out, &specimen.name)));
+    let is_open = |found: &Value| found["status"] == "not_graded";
+    let code = if results.iter().any(|found| !has_all_points(found) && !is_open(found)) {
+        1
+    } else if results.iter().any(is_open) {
+        124
+    } else {
+        0
+    };
     if status.code() != Some(code) {
         wrong.push(format!("the grader ended with {status} instead of exit code {code}"));
     }

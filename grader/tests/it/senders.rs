@@ -65,9 +65,9 @@ fn the_files_of_a_submission_on_canvas_belong_together() {
     class.lab.write("download/ada_4101_900003_kvraft.zip", zip(&[("kvraft/src/lib.rs", "")]));
     class.lab.write("download/cyd_4103_900002_first-try.zip", &wrong);
     class.grade("download 2A");
-    assert_eq!(lines(&class, &["status", "total"]), ["graded 10", "refused 0", "refused 0"]);
+    assert_eq!(lines(&class, &["status"]), ["graded", "refused", "not graded"]);
     assert!(class.path("results/ada_4101/sources/kvraft").exists());
-    class.lab.assert_found("cyd_4103", "refused", "`lab.zip` and `first-try.zip`");
+    class.lab.assert_found("cyd_4103", "not_graded", "`lab.zip` and `first-try.zip`");
 
     for text in ["download/cyd_4103_900001_lab.zip", "download"] {
         class.grade(text);
@@ -132,4 +132,22 @@ fn a_table_that_matches_no_upload_stops_the_grading() {
         assert_says(&output, &says);
         assert!(output.code == 3 && !class.path("results").exists(), "{}", output.err);
     }
+}
+
+#[test]
+fn an_upload_that_cannot_be_opened_gets_no_row_until_it_is_converted() {
+    let class = Class::new();
+    class.lab.write("packed/ada_4101_900001_lab.7z", b"7z\xbc\xaf\x27\x1c\0\x04");
+    class.lab.write("packed/bo_4102_900001_lab.zip", upload(false));
+    class.lab.write("packed/cyd_4103_900001_lab.zip", upload(true));
+    class.lab.write("packed.csv", export("Lab 2A (1)", [""; 4]));
+    let rows = || {
+        class.grade("packed 2A --roster packed.csv");
+        let mut rows = class.lab.columns("results/gradebook.csv", &["ID", "Lab 2A (1)"]);
+        rows.retain(|row| row.starts_with("41"));
+        rows
+    };
+    assert_eq!(rows(), ["4102 0", "4103 10"]);
+    class.lab.write("packed/ada_4101_900001_lab.7z.tar", upload(true));
+    assert_eq!(rows(), ["4101 10", "4102 0", "4103 10"]);
 }

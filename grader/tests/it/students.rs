@@ -136,7 +136,7 @@ fn a_class_can_have_more_students_than_a_process_has_files() {
     let mut shell = Command::new("sh");
     let script = "ulimit -Sn 100 && exec \"$0\" submissions --out results --grading points.toml";
     shell.args(["-c", script, GRADER]).current_dir(&lab.folder).env("LAB_WORKSPACE", "lab");
-    assert_eq!(run(shell).code, 1);
+    assert_eq!(run(shell).code, 124, "none can be opened");
     assert_eq!(totals(&lab).len(), 200);
 }
 

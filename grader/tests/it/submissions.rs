@@ -133,18 +133,22 @@ fn each_submission_gets_its_own_result_among_others() {
         ("links", "`raft/src/more.rs` is a link"),
         ("empty", "there is no file"),
         ("binary", "`raft/src/lib.rs` is not UTF-8 text"),
-        ("huge", "`raft/src/lib.rs` has more than 1048576 bytes"),
-        ("note.txt", "neither a folder nor"),
-        ("twice", "`raft/src/lib.rs` is in it twice"),
         ("file_and_folder", "`raft/src/log.rs` is in it both as a file and as a folder"),
         ("hooks", "raft/src/lib.rs:2 uses the panic hook: all servers share it"),
         ("hooks_inline", "raft/src/lib.rs:3 uses the panic hook: all servers share it"),
         ("slips", "leads out of the submission"),
         ("absolute", "leads out of the submission"),
-        ("broken", "cannot be read"),
     ] {
         let says = says.replace("raft::make", "raft::");
         lab.assert_found(name, "refused", &says);
+    }
+    for (name, says) in [
+        ("huge", "`raft/src/lib.rs` has more than 1048576 bytes"),
+        ("note.txt", "neither a folder nor"),
+        ("twice", "`raft/src/lib.rs` is in it twice"),
+        ("broken", "cannot be read"),
+    ] {
+        lab.assert_found(name, "not_graded", says);
     }
     // With landlock the compiler cannot read the file. Without it, the grader notices that the
     // compiler read it.

@@ -102,7 +102,9 @@ impl<'a> Setting<'a> {
                 return Taken { status: *status, message: message.clone(), ..taken };
             }
         };
-        match found {
+        let is_needed =
+            |krate: &str| self.plan.tests.iter().any(|it| self.plan.grading.needs(it, krate));
+        match found.and_then(|sources| sources.check_unread(is_needed)) {
             Ok(sources) => {
                 // For kept sources, the remarks were copied from the earlier report above.
                 if matches!(entry.work, Work::Sent(_)) {
@@ -113,7 +115,7 @@ impl<'a> Setting<'a> {
             }
             Err(refusal) => {
                 taken.status =
-                    if refusal.is_fault_of_machine() { Status::NotGraded } else { Status::Refused };
+                    if refusal.leaves_grade_open() { Status::NotGraded } else { Status::Refused };
                 taken.message = clean(&refusal.to_string());
             }
         }

@@ -51,7 +51,7 @@ pub(super) fn walk(mut file: &File, contents: &mut Contents) -> Result<(), Refus
     Err(Refusal::CompressedTooOften { limit: GZIP_LAYERS_MAX })
 }
 
-fn first_bytes(from: &mut (impl Read + ?Sized)) -> io::Result<Vec<u8>> {
+pub(super) fn first_bytes(from: &mut (impl Read + ?Sized)) -> io::Result<Vec<u8>> {
     let mut start = Vec::new();
     from.take(START_BYTES).read_to_end(&mut start)?;
     Ok(start)
@@ -74,15 +74,22 @@ fn walk_tar(from: impl Read, contents: &mut Contents) -> Result<(), Refusal> {
         let kind = match entry.header().entry_type() {
             EntryType::Regular | EntryType::Continuous | EntryType::GNUSparse => Kind::File,
             EntryType::Directory => Kind::Folder,
-            EntryType::Symlink | EntryType::Link => Kind::Link,
+            EntryType::Symlink => Kind::Link,
+            EntryType::Link => Kind::File,
             EntryType::XGlobalHeader => continue, // what `git archive` puts in front
             _ => Kind::Special,
         };
         let name = readable(&entry.path_bytes());
-        if kind == Kind::Link && entry.link_name_bytes() == Some(entry.path_bytes()) {
+        let is_hard_link = entry.header().entry_type() == EntryType::Link;
+        if is_hard_link && entry.link_name_bytes() == Some(entry.path_bytes()) {
             continue; // `tar cf lab.tar raft raft/src` adds each source again, as a link to itself
         }
-        contents.add(&name, kind, || Ok(Box::new(&mut entry)))?;
+        contents.add(&name, kind, || {
+            if is_hard_link {
+                return Err(Refusal::HardLink(name.clone()));
+            }
+            Ok(Box::new(&mut entry))
+        })?;
         // Read the rest of the file, so that a header comes next.
         left -= io::copy(&mut entry.take(left), &mut io::sink())?;
         if left == 0 {

@@ -1,12 +1,14 @@
 //! Everything in a submission, and the choice of the files that are the student's solution.
 
 use std::cmp::Ordering;
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fs::File;
 use std::io::{self, Read};
 
 use super::allow_list::{Place, is_hidden, parts, place};
+use super::archive::first_bytes;
 use super::format::without_ending;
+use super::item::may_be_packed;
 use super::refusal::Refusal;
 use super::remarks::remarks;
 use super::sources::{Content, Sources, read};
@@ -39,6 +41,8 @@ pub(super) struct Contents {
     /// Temporary copies of the inner archives. Once a source is found, no more are copied.
     archives: Vec<Archive>,
     archive_bytes: u64,
+    /// The first file before any source that may be packed code, although it is not named so.
+    unknown: Option<String>,
     /// Folders that the grader did not enter.
     skipped: BTreeSet<String>,
     links: Vec<String>,
@@ -58,6 +62,9 @@ struct Source {
     content: Content,
 }
 
+/// The path and the bytes of each file in one copy of a crate. An unreadable file has no bytes.
+type Files<'a> = BTreeSet<(&'a str, Option<&'a [u8]>)>;
+
 pub(super) struct Archive {
     pub(super) name: String,
     pub(super) copy: Result<File, Refusal>,
@@ -67,8 +74,9 @@ pub(super) enum Choice {
     /// The sources were found. They may lack `raft`, which can be in another archive of the
     /// submission.
     Sources(Sources),
-    /// There are no sources, unless they are in these inner archives.
-    Archives(Vec<Archive>),
+    /// There are no sources, unless they are in these inner archives. `stray` is a further file that
+    /// may have code.
+    Archives { archives: Vec<Archive>, stray: Option<String> },
 }
 
 impl Contents {
@@ -121,27 +129,36 @@ impl Contents {
                 self.archives.push(Archive { name: plain.clone(), copy });
                 self.others.push((plain, None));
             }
+            (_, Kind::File) if self.sources.is_empty() && self.unknown.is_none() => {
+                let start = open().and_then(|mut from| Ok(first_bytes(&mut from)?));
+                let is_plain = start.is_ok_and(|start| !may_be_packed(&plain, &start));
+                if !is_plain && !is_hidden(&parts(&plain)) {
+                    self.unknown = Some(plain.clone());
+                }
+                self.others.push((plain, None));
+            }
             (_, Kind::File | Kind::Special) => self.others.push((plain, None)),
         }
         self.names_bytes += name.len();
         Ok(false)
     }
 
-    /// Finds the only `raft/src`, and at most one copy of each service. Without them, the only
+    /// Finds the only version of `raft/src`, and of each service. Without them, the only
     /// crate counts as `raft` or as `kvsrv`. Without a crate, the archives are searched next.
     pub(super) fn choose(mut self) -> Result<Choice, Refusal> {
         self.pass_over_results();
         for krate in student_crates::names() {
-            let is_of_crate = |source: &&Source| source.path.split('/').next() == Some(krate);
-            let roots: BTreeSet<&str> =
-                self.sources.iter().filter(is_of_crate).map(|source| &*source.root).collect();
-            let mut folders = roots.iter().map(|root| format!("{root}{krate}/src"));
-            match (folders.next(), folders.next()) {
-                (Some(first), Some(second)) => return Err(Refusal::TwoCopies { first, second }),
-                (None, _) if krate == BASE || self.sources.is_empty() && krate == STANDALONE => {
+            let mut copies = self.copies_of(krate).into_iter();
+            let Some((root, files)) = copies.next() else {
+                if krate == BASE || self.sources.is_empty() && krate == STANDALONE {
                     self.check_links(krate)?;
                 }
-                _ => {}
+                continue;
+            };
+            if let Some((other, _)) = copies.find(|(_, others)| *others != files) {
+                let first = format!("{root}{krate}/src");
+                let second = format!("{other}{krate}/src");
+                return Err(Refusal::TwoCopies { first, second });
             }
         }
         if self.sources.is_empty() {
@@ -151,6 +168,17 @@ impl Contents {
         let sources = std::mem::take(&mut self.sources);
         let sources = sources.into_iter().map(|source| (source.path, source.content)).collect();
         self.take(sources, &root, None)
+    }
+
+    /// The files of `krate` in each folder that has it.
+    fn copies_of(&self, krate: &str) -> BTreeMap<&str, Files<'_>> {
+        let mut copies = BTreeMap::<_, BTreeSet<_>>::new();
+        for Source { root, path, content } in &self.sources {
+            if path.split('/').next() == Some(krate) {
+                copies.entry(&**root).or_default().insert((&**path, content.as_deref().ok()));
+            }
+        }
+        copies
     }
 
     /// Skips the copies of the sources in `DIR/NAME/sources`, which a student gets from grading the
@@ -185,7 +213,11 @@ impl Contents {
             });
             return self.take(sources.collect(), &root, Some(krate));
         }
-        Ok(Choice::Archives(self.archives))
+        let is_source = |(name, content): &&(String, Option<Content>)| {
+            content.is_some() && !is_hidden(&parts(name))
+        };
+        let source = self.others.iter().find(is_source).map(|(name, _)| name.clone());
+        Ok(Choice::Archives { archives: self.archives, stray: source.or(self.unknown) })
     }
 
     /// The folder with the only `lib.rs`: some students pack `src`, or the files in it.
@@ -209,6 +241,7 @@ impl Contents {
         let mut sources = Sources::new(sources)?;
         let others = self.others.into_iter().map(|(name, _)| name).chain(self.links);
         let others: Vec<String> = others.chain(self.skipped).collect();
+        sources.unread = others.iter().find(|name| is_archive(name)).cloned();
         sources.remarks.extend(remarks(root, taken_for, &others));
         Ok(Choice::Sources(sources))
     }

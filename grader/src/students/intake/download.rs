@@ -249,5 +249,5 @@ fn take_attempt(attempt: &Attempt) -> Result<Sources, Refusal> {
 }
 
 fn has_no_code(taken: &Result<Sources, Refusal>) -> bool {
-    matches!(taken, Err(Refusal::NoSources | Refusal::UnknownKind))
+    matches!(taken, Err(Refusal::NoSources))
 }

@@ -25,6 +25,8 @@ const DOCUMENTS: [&str; 8] = ["pdf", "html", "htm", "yml", "yaml", "csv", "xls",
 /// platform, such a file may be all that a student has sent, so it counts as a submission.
 const ATTACHMENTS: [&str; 10] =
     ["txt", "md", "rtf", "doc", "docx", "odt", "png", "jpg", "jpeg", "toml"];
+/// The endings of documents that are zip archives.
+const OFFICE_FILES: [&str; 3] = ["xlsx", "docx", "odt"];
 
 #[derive(Clone, Debug)]
 pub(crate) struct Item {
@@ -48,10 +50,11 @@ impl Item {
         Item { name, is_folder: path.is_dir(), path, packed: None }
     }
 
-    /// Everything in `folder`, except for hidden files.
+    /// Everything in `folder`, except for hidden files and converted archives.
     pub(crate) fn all_in(folder: &Path) -> io::Result<Vec<Self>> {
         let paths = fs::read_dir(folder)?.map(|entry| Ok(entry?.path()));
         let mut paths = paths.collect::<io::Result<Vec<_>>>()?;
+        paths.retain(|path| !folder::is_converted(path));
         paths.sort();
         Ok(paths.into_iter().map(Item::at).filter(|item| is_visible(&item.name)).collect())
     }
@@ -80,7 +83,9 @@ impl Item {
         match &self.packed {
             Some(packed) if self.is_folder => Some(packed.items(&self.path)),
             None if self.is_folder => Item::all_in(&self.path).ok(),
-            None if self.ending() == "zip" => Some(Packed::open(&self.path)?.items(&self.path)),
+            None if ending(&self.name) == "zip" => {
+                Some(Packed::open(&self.path)?.items(&self.path))
+            }
             _ => None,
         }
     }
@@ -93,10 +98,6 @@ impl Item {
         Label::of(&self.name, self.is_folder, class)
     }
 
-    fn ending(&self) -> String {
-        self.name.rsplit_once('.').map_or(String::new(), |(_, ending)| ending.to_lowercase())
-    }
-
     /// Whether this item is a document, or a folder of documents, and so cannot contain code.
     pub(crate) fn is_document(&self, is_on_lms: bool) -> bool {
         if self.is_folder {
@@ -105,11 +106,11 @@ impl Item {
             };
             return is_on_lms && self.inner().is_some_and(are_documents);
         }
-        let ending = self.ending();
+        let ending = ending(&self.name);
         let is_named_so =
             DOCUMENTS.contains(&&*ending) || (is_on_lms && ATTACHMENTS.contains(&&*ending));
         // Students rename archives if a form only takes documents. Office files are archives anyway.
-        is_named_so && (["xlsx", "docx", "odt"].contains(&&*ending) || !self.is_archive())
+        is_named_so && (OFFICE_FILES.contains(&&*ending) || !self.is_archive())
     }
 
     fn is_archive(&self) -> bool {
@@ -129,7 +130,7 @@ impl Item {
             }
             None => match folder::kind(fs::symlink_metadata(&self.path)?.file_type()) {
                 Kind::File => work(&mut File::open(&self.path)?),
-                Kind::Link => Err(Refusal::Link(self.name.clone())),
+                Kind::Link => Err(Refusal::LinkedUpload(self.name.clone())),
                 _ => Err(Refusal::Special(self.name.clone())),
             },
         }
@@ -202,6 +203,20 @@ impl Packed {
         };
         tops.into_iter().map(item).collect()
     }
+}
+
+/// Whether the file `name`, which begins with the bytes `start`, may be packed code. Plain text and
+/// documents cannot.
+pub(super) fn may_be_packed(name: &str, start: &[u8]) -> bool {
+    let ending = ending(name);
+    if Format::of(start).is_some() {
+        return !OFFICE_FILES.contains(&&*ending);
+    }
+    start.contains(&0) && !DOCUMENTS.contains(&&*ending) && !ATTACHMENTS.contains(&&*ending)
+}
+
+fn ending(name: &str) -> String {
+    name.rsplit_once('.').map_or(String::new(), |(_, ending)| ending.to_lowercase())
 }
 
 fn is_visible(name: &str) -> bool {

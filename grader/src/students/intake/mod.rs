@@ -5,6 +5,7 @@
 //! scripts, cargo settings, tests, the `target` folder), and a remark names them. It refuses a
 //! submission if it is not clear which sources count, or if it has something that only an attack or
 //! an accident can explain: a name that leads elsewhere, or a link or a device among the sources.
+//! A refusal costs the points only if [`Refusal::leaves_grade_open`] is false.
 
 mod allow_list;
 mod archive;
@@ -47,7 +48,7 @@ fn walk(path: &Path, contents: &mut Contents) -> Result<(), Refusal> {
     match folder::kind(std::fs::symlink_metadata(path)?.file_type()) {
         Kind::Folder => folder::walk(path, "", contents),
         Kind::File => archive::walk(&File::open(path)?, contents),
-        Kind::Link => Err(Refusal::Link(name())),
+        Kind::Link => Err(Refusal::LinkedUpload(name())),
         Kind::Special => Err(Refusal::Special(name())),
     }
 }

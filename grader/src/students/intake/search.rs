@@ -20,6 +20,7 @@ pub(super) fn sources(contents: Contents) -> Result<Sources, Refusal> {
         return Ok(sources);
     }
     if !sources.has_crate(STANDALONE) {
+        sources.check_unread(|krate| krate == BASE)?;
         return Err(Refusal::NoSources);
     }
     let mut usable = sources.only(|krate| krate == STANDALONE);
@@ -38,16 +39,18 @@ impl Search {
     fn below(&mut self, contents: Contents, level: usize) -> Result<Sources, Refusal> {
         match contents.choose()? {
             Choice::Sources(sources) => Ok(sources),
-            Choice::Archives(archives) if archives.is_empty() => Err(Refusal::NoSources),
-            Choice::Archives(_) if level == LEVELS_MAX => {
+            Choice::Archives { archives, .. } if level == LEVELS_MAX && !archives.is_empty() => {
                 Err(Refusal::TooNested { limit: LEVELS_MAX })
             }
-            Choice::Archives(archives) => self.join(archives, level + 1),
+            Choice::Archives { archives, stray } => match (self.join(archives, level + 1), stray) {
+                (Err(Refusal::NoSources), Some(file)) => Err(Refusal::Unread { file, krate: BASE }),
+                (joined, _) => joined,
+            },
         }
     }
 
-    /// Joins the sources of several archives. The crates may come from different archives, but no
-    /// crate from two. An archive without readable sources is ignored if the others have the lab.
+    /// Joins the sources of several archives. The crates may come from different archives, and two
+    /// copies of a crate must be equal. An unreadable archive is skipped if the others have the lab.
     fn join(&mut self, archives: Vec<Archive>, level: usize) -> Result<Sources, Refusal> {
         let mut all = Sources::default();
         let mut origins = BTreeMap::<&str, String>::new();
@@ -57,19 +60,24 @@ impl Search {
             match self.open(archive, level) {
                 Ok(sources) => {
                     for krate in student_crates::names().filter(|it| sources.has_crate(it)) {
-                        if let Some(first) = origins.insert(krate, name.clone()) {
+                        let files = |of: &Sources| of.only(|it| it == krate).files;
+                        if let Some(first) = origins.insert(krate, name.clone())
+                            && files(&all) != files(&sources)
+                        {
                             return Err(Refusal::TwoArchives { first, second: name });
                         }
                     }
                     all.remarks.push(format!("its sources are in the archive `{}`", shown(&name)));
                     all.remarks.extend(sources.remarks);
                     all.files.extend(sources.files);
+                    all.unread = all.unread.or(sources.unread);
                 }
                 Err(Refusal::NoSources) => {
                     all.remarks.push(format!("`{}` has no sources", shown(&name)));
                 }
                 Err(refusal) if refusal.hides_the_content() => {
                     all.remarks.push(format!("`{}` is passed over: {refusal}", shown(&name)));
+                    all.unread = all.unread.or(Some(name));
                     trouble = trouble.or(Some(refusal));
                 }
                 Err(refusal) => return Err(refusal),

@@ -23,6 +23,8 @@ pub(crate) struct Sources {
     pub(crate) files: BTreeMap<String, String>,
     /// Sentences that tell the instructor how the sources were found.
     pub(crate) remarks: Vec<String>,
+    /// An archive in the submission that the grader has not read. It may hold a missing crate.
+    pub(crate) unread: Option<String>,
 }
 
 impl Sources {
@@ -32,6 +34,15 @@ impl Sources {
 
     pub(crate) fn missing_crates(&self) -> impl Iterator<Item = &'static str> {
         student_crates::names().filter(|krate| !self.has_crate(krate))
+    }
+
+    /// Refuses these sources if a crate that `is_needed` is missing, and may be in an unread archive.
+    pub(crate) fn check_unread(self, is_needed: impl Fn(&str) -> bool) -> Result<Self, Refusal> {
+        let missing = self.missing_crates().find(|krate| is_needed(krate));
+        match self.unread.clone().zip(missing) {
+            Some((file, krate)) => Err(Refusal::Unread { file, krate }),
+            None => Ok(self),
+        }
     }
 
     /// The sources of the crates for which `is_kept` is true.
@@ -98,7 +109,7 @@ impl Sources {
                 return Err(Refusal::FileAndFolder(folder.to_owned()));
             }
         }
-        Ok(Sources { files, remarks })
+        Ok(Sources { files, remarks, unread: None })
     }
 }
 

@@ -16,17 +16,48 @@ use super::*;
 #[test]
 fn what_the_system_cannot_read_is_told_from_what_is_no_archive() {
     let folder = TempDir::new().expect("a folder");
-    let refused = |name: &str| {
-        let Err(refusal) = take(&folder.path().join(name)) else { panic!("{name} is taken") };
-        refusal
-    };
-    let gone = refused("gone.zip");
-    assert!(gone.is_fault_of_machine(), "{gone}");
+    let gone = take(&folder.path().join("gone.zip"));
+    assert!(matches!(gone, Err(Refusal::Unreadable(_))), "{gone:?}");
     for name in ["text.zip", "text.tar.gz", "text.tar", "text.txt"] {
         fs::write(folder.path().join(name), "hello").expect("a file");
-        let refusal = refused(name);
-        assert!(!refusal.is_fault_of_machine(), "{name}: {refusal}");
+        let taken = take(&folder.path().join(name));
+        assert!(matches!(taken, Err(Refusal::UnknownKind)), "{name}: {taken:?}");
     }
+}
+
+#[test]
+#[cfg(unix)]
+fn an_unread_archive_matters_only_if_a_needed_crate_is_missing() {
+    let project = project();
+    for raft in ["tar cf $to/raft.tar lab/raft", "cp -r lab/raft $to"] {
+        let script = format!("mkdir $to && printf BZh9 > $to/service.bz2 && {raft}");
+        let place = make("ann", &script, project.path());
+        let sources = take(&place.path().join("made/ann")).expect("it has a Raft");
+        assert!(sources.clone().check_unread(|krate| krate == "raft").is_ok(), "{raft}");
+        let refusal = sources.check_unread(|krate| krate == "kvraft").expect_err(raft);
+        assert!(refusal.leaves_grade_open() && refusal.to_string().contains("`service.bz2`"));
+    }
+    let place = make("bob", "tar cf $to lab/raft", project.path());
+    let sources = take(&place.path().join("made/bob")).expect("it has a Raft");
+    assert!(sources.check_unread(|_| true).is_ok(), "its services are plainly missing");
+}
+
+#[test]
+#[cfg(unix)]
+fn a_converted_archive_replaces_its_original_until_that_changes() {
+    let project = project();
+    for (time, expected) in
+        [("200001010000", &["a.7z.tar"][..]), ("203701010000", &["a.7z", "a.7z.tar"])]
+    {
+        let script = format!("mkdir $to && tar cf $to/a.7z.tar lab && touch -t {time} $to/a.7z");
+        let place = make("class", &script, project.path());
+        let items = Item::all_in(&place.path().join("made/class")).expect("a folder");
+        assert_eq!(Vec::from_iter(items.iter().map(|item| &item.name)), expected);
+    }
+}
+
+fn status(refusal: &Refusal) -> &'static str {
+    if refusal.leaves_grade_open() { "not_graded" } else { "refused" }
 }
 
 #[allow(dead_code, reason = "the grader's own results are looked at in the example `corpus`")]
@@ -56,7 +87,8 @@ fn hostile_submissions_are_refused_and_others_are_not() {
         specimen.write(&root, folder.path());
         let written = fs::read_dir(&folder).expect("a folder").next().expect("a submission");
         if let Err(refusal) = take(&written.expect("a submission").path()) {
-            let found = serde_json::json!({ "status": "refused", "message": refusal.to_string() });
+            let found =
+                serde_json::json!({ "status": status(&refusal), "message": refusal.to_string() });
             assert_eq!(specimen.check(&found, ""), None, "{}", specimen.name);
             refused.push(specimen.name);
         }
@@ -70,6 +102,7 @@ type Scripts = BTreeMap<String, BTreeMap<String, String>>;
 #[derive(Deserialize)]
 struct Archives {
     taken: Scripts,
+    not_graded: Scripts,
     refused: Scripts,
     /// Texts that a remark or a refusal must have.
     says: BTreeMap<String, String>,
@@ -90,7 +123,11 @@ fn archives_by_the_tools_of_honest_students_are_taken() {
     let project = project();
     let mut wrong = Vec::new();
     let mut counts = BTreeMap::new();
-    for (expected, by_tool) in [("taken", &archives.taken), ("refused", &archives.refused)] {
+    for (expected, by_tool) in [
+        ("taken", &archives.taken),
+        ("not_graded", &archives.not_graded),
+        ("refused", &archives.refused),
+    ] {
         for (tool, scripts) in by_tool {
             if !is_installed(tool) {
                 assert!(!std::env::var("CI").is_ok_and(|it| it == "true"), "CI needs `{tool}`");
@@ -102,7 +139,7 @@ fn archives_by_the_tools_of_honest_students_are_taken() {
                 let (found, told) = match take(&place.path().join("made").join(name)) {
                     Ok(sources) if is_complete(&sources) => ("taken", sources.remarks.join("\n  ")),
                     Ok(sources) => ("taken in part", format!("{:?}", sources.files.keys())),
-                    Err(refusal) => ("refused", refusal.to_string()),
+                    Err(refusal) => (status(&refusal), refusal.to_string()),
                 };
                 println!("{found}: {name}\n  {told}");
                 *counts.entry(found).or_default() += 1;

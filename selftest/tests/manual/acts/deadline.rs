@@ -104,8 +104,9 @@ fn grade_a_folder(act: &Act, course: &Shell) {
                    cp good.tar.gz submissions/cleo.tar.gz";
     course.run(prepare).succeeds();
     course.run(&*act.quote("docs/submissions.md", "find submissions")).succeeds();
+    course.run("test -f submissions/team-3.tar.xz").succeeds();
     let roster = act.quote("docs/submissions.md", "file,student_id");
-    course.write("submissions/roster.csv", &roster.with("team-3.tar.gz", "team-3.tar.xz.tar"));
+    course.write("submissions/roster.csv", &roster.with("team-3.tar.gz", "team-3.tar.xz"));
 
     let whole = act.quote("README.md", "./grade.sh submissions/");
     course.run(&*whole.with("submissions/", "submissions/ 2A")).succeeds();
