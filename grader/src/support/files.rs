@@ -24,6 +24,24 @@ pub(crate) fn files_below(folder: &Path) -> io::Result<Vec<PathBuf>> {
     Ok(files)
 }
 
+/// The file `place`, or the files below it, by their paths in `root`. Empty if it cannot be read.
+pub(crate) fn paths_below(root: &Path, place: &Path) -> Vec<PathBuf> {
+    let files = if place.is_file() {
+        vec![place.to_owned()]
+    } else {
+        files_below(place).unwrap_or_default()
+    };
+    files.iter().filter_map(|file| Some(file.strip_prefix(root).ok()?.to_owned())).collect()
+}
+
+/// Whether an editor or the operating system has left this file.
+pub(crate) fn is_litter(path: &Path) -> bool {
+    let name = path.file_name().unwrap_or_default().to_string_lossy();
+    [".DS_Store", "Thumbs.db", "desktop.ini", "__pycache__"].contains(&&*name)
+        || ["._", ".#"].iter().any(|start| name.starts_with(start))
+        || ["~", ".swp"].iter().any(|end| name.ends_with(end))
+}
+
 /// Copies a file, or a folder with all files in it, and returns the number of files. The copies
 /// keep the times of the originals, so that cargo knows that nothing has changed.
 pub(crate) fn copy(from: &Path, to: &Path) -> io::Result<usize> {

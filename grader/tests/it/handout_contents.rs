@@ -100,7 +100,7 @@ fn the_generated_page_of_bugs_is_passed_on_by_an_update() {
     let new = hand_out(&["2A"]);
     let old = hand_out(&["2A"]);
     let page = old.path().join("docs/mistakes.md");
-    fs::write(&page, "outdated").expect("a file");
+    fs::remove_file(&page).expect("a file");
     assert_eq!(handout_with(new.path(), old.path(), &["--update"]).code, 0);
     let text = fs::read_to_string(page).expect("the page");
     assert!(text.contains("[rule C1](lab2.md#C1):\n\n* **C1a** "), "{text}");

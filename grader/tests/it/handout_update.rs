@@ -49,7 +49,7 @@ fn an_update_adds_a_stage_and_never_touches_the_crates_of_a_student() {
     fs::remove_dir_all(student.join("kvsrv")).expect("a crate that older hand-outs lack");
 
     assert_eq!(handout_with(project(), course, &["2B", "--update"]).code, 0);
-    let output = handout_with(course, student, &["--update"]);
+    let output = handout_with(course, student, &["--update", "--overwrite"]);
     assert_eq!(parts(student), ["2A", "2B"], "{}", output.err);
     assert!(output.err.contains("your own `.cargo/config.toml` stays"), "{}", output.err);
     let read = |name: &str| fs::read_to_string(student.join(name)).ok();
@@ -69,7 +69,7 @@ fn an_update_adds_a_stage_and_never_touches_the_crates_of_a_student() {
     );
 }
 
-/// Whether an update must leave this file of a hand-out as it is.
+/// Whether an update leaves this file of a hand-out as it is, once a student has edited it.
 fn is_of_student(path: &str) -> bool {
     let settings = [".gitignore", ".vscode", "tests/my_scenarios.rs"];
     CRATES.iter().chain(&settings).any(|place| Path::new(path).starts_with(place))
@@ -103,7 +103,7 @@ fn the_hand_out_of_each_release_becomes_a_present_one() {
         let stage = Vec::from_iter(stage.split_whitespace());
         assert_eq!(handout_with(project(), fresh, &stage).code, 0);
 
-        let output = handout_with(fresh, old, &["--update"]);
+        let output = handout_with(fresh, old, &["--update", "--overwrite"]);
         assert!(
             output.code == 0 && !output.err.contains("out of date"),
             "{release}: {}",
@@ -114,7 +114,7 @@ fn the_hand_out_of_each_release_becomes_a_present_one() {
         let mut after = contents(old);
         for (path, bytes) in &before {
             let kept = after.get(&format!(".before-update/1/{path}"));
-            let stays = is_of_student(path) && !path.ends_with("Cargo.toml");
+            let stays = bytes.starts_with(b"//! Work of weeks") && is_of_student(path);
             let is_there = after.get(path) == Some(bytes) || (!stays && kept == Some(bytes));
             assert!(is_there, "{release}: {path} is lost");
         }
@@ -139,7 +139,7 @@ fn the_hand_out_of_each_release_becomes_a_present_one() {
     }
 }
 
-fn contents(folder: &Path) -> BTreeMap<String, Vec<u8>> {
+pub(crate) fn contents(folder: &Path) -> BTreeMap<String, Vec<u8>> {
     let with_bytes = |path: String| (path.clone(), fs::read(folder.join(path)).expect("a file"));
     files(folder).into_iter().map(with_bytes).collect()
 }
@@ -199,7 +199,7 @@ fn an_update_names_new_parts_other_points_and_names_that_become_ambiguous() {
         fs::write(old.join("raft/src").join(file), text).expect("a file");
     }
 
-    let output = handout_with(project(), old, &["--update"]);
+    let output = handout_with(project(), old, &["--update", "--overwrite"]);
     let kept = old.join(".before-update/1/tests/grading.toml");
     for message in [
         "adds    part 1A, with 10 points\n",

@@ -66,7 +66,7 @@ fn build_battery(sh: &Shell) -> Result<()> {
 
 /// Updates the hand-out `lab` so that it can use the build of a fresh one.
 pub(super) fn update(project: &Shell, lab: &Shell) -> Result<()> {
-    cmd!(project, "./grade.sh handout --update").arg(lab.current_dir()).run()?;
+    cmd!(project, "./grade.sh handout --update --overwrite").arg(lab.current_dir()).run()?;
     // The framework's sources equal those of the shared build. Backdate them, so that cargo does
     // not compile them again.
     Ok(cmd!(lab, "find {FRAMEWORK...} -type f -exec touch -t 200001010000 '{}' +").run()?)

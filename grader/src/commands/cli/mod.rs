@@ -168,10 +168,14 @@ pub(crate) struct HandoutArgs {
     #[arg(value_name = "PART")]
     pub(crate) parts: Vec<String>,
 
-    /// Give the hand-out in DIR this framework, and add the parts. The students' crates stay as they
-    /// are. The grade.sh of a newer hand-out can do this too
+    /// Give the hand-out in DIR this framework, and add the parts. Edited sources in the students'
+    /// crates stay as they are. The grade.sh of a newer hand-out can do this too
     #[arg(long, requires = "folder")]
     pub(crate) update: bool,
+
+    /// Update even if that replaces files of the lab that you have edited. They move to .before-update
+    #[arg(long, requires = "update")]
+    pub(crate) overwrite: bool,
 
     /// Build the hand-out and run all its tests, with the skeletons, the reference, and unfinished solutions
     #[arg(long)]

@@ -10,6 +10,7 @@ use lab_mutants::{Catalogue, GUIDE_FILE, guide};
 use lab_record::LETTERS;
 use lab_record::places::in_hand_out;
 
+use super::record::Record;
 use super::stage::{self, Stage};
 use super::{manifests, readme};
 use crate::build::workspace::sources_in;
@@ -96,6 +97,7 @@ pub(super) fn write(project: &Path, folder: &Path, stage: &Stage) -> Result<usiz
     if !stage.is_whole {
         stage::write_parts(folder, &stage.parts)?;
     }
+    Record::of_files(folder)?.write(folder)?;
     Ok(files_below(folder).map_err(GradeError::not_written(folder))?.len())
 }
 

@@ -1,5 +1,6 @@
 //! Writes or updates the hand-out, and checks that it can be solved.
 
+mod changes;
 mod check;
 mod crate_manifest;
 mod deadlines;
@@ -8,7 +9,9 @@ mod lock_file;
 mod manifests;
 mod new_points;
 mod readme;
+mod record;
 mod runs;
+mod skeletons;
 mod stage;
 mod update;
 
@@ -24,13 +27,17 @@ use crate::exit_code;
 use crate::lab::points;
 use crate::support::print::remark;
 use stage::Stage;
+use update::Edits;
 
 pub(crate) fn handout(args: &HandoutArgs) -> Result<u8, GradeError> {
     let project = std::path::absolute(&args.place.workspace)
         .map_err(GradeError::not_written(&args.place.workspace))?;
     let parts: BTreeSet<String> = args.parts.iter().cloned().collect();
     match &args.folder {
-        Some(folder) if args.update => update_from(&project, folder, &parts)?,
+        Some(folder) if args.update => {
+            let edits = if args.overwrite { Edits::Overwrite } else { Edits::Stop };
+            update_from(&project, folder, &parts, edits)?;
+        }
         Some(folder) => {
             let file_count = files::write(&project, folder, &Stage::of(parts))?;
             lock_file::resolve(&project, folder);
@@ -60,7 +67,12 @@ pub(crate) fn handout(args: &HandoutArgs) -> Result<u8, GradeError> {
 
 /// Updates the hand-out in `folder`, and adds `parts` to those that it has. `source` is the project, or
 /// a newer hand-out that a student has got.
-fn update_from(source: &Path, folder: &Path, parts: &BTreeSet<String>) -> Result<(), GradeError> {
+fn update_from(
+    source: &Path,
+    folder: &Path,
+    parts: &BTreeSet<String>,
+    edits: Edits,
+) -> Result<(), GradeError> {
     let is_source = folder.canonicalize().ok() == source.canonicalize().ok();
     if is_project(folder) || !folder.join(points::FILE).is_file() {
         let why = format!("`{}` is not a hand-out", folder.display());
@@ -81,5 +93,5 @@ fn update_from(source: &Path, folder: &Path, parts: &BTreeSet<String>) -> Result
     } else {
         files::copy_hand_out(source, new.path())?;
     }
-    update::update(source, new.path(), folder)
+    update::update(source, new.path(), folder, edits)
 }

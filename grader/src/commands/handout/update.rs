@@ -1,87 +1,50 @@
-//! Gives a hand-out the framework of a newer one. The students' sources stay as they are, and every
-//! file that the update replaces or removes is kept.
+//! Gives a hand-out the files of a newer one. It stops before it would replace an edited file, and
+//! keeps every file that it replaces or removes.
 
-use std::collections::BTreeSet;
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use lab_record::places::{FRAMEWORK_FOLDER, has_framework_folder};
+use lab_record::places::{FRAMEWORK_FOLDER, has_framework_folder, is_project};
 
+use super::changes::{CARGO_SETTINGS, Changes};
 use super::{crate_manifest, files, lock_file, new_points};
 use crate::build::compat::{log_crate, new_names};
 use crate::build::workspace::sources_in;
 use crate::error::GradeError;
-use crate::lab::{STAGE_FILE, own_scenarios, points, student_crates};
+use crate::lab::{points, student_crates};
 use crate::reports::counted;
-use crate::support::files::{copy, files_below, last_number_in, move_to, write_bytes};
+use crate::support::files::{last_number_in, move_to, write_bytes};
 use crate::support::print::{remark, some_of};
 
 /// The folder in the hand-out with the backups of each update.
 const KEPT: &str = ".before-update";
-/// The files that students may edit, and that an update keeps. No grading depends on them.
-const SETTINGS: [&str; 6] =
-    [CARGO_SETTINGS, ".devcontainer", ".gitignore", ".ignore", ".vscode", own_scenarios::FILE];
-/// The file that names the runner of `cargo test`, in the hand-out and in each of the students' crates.
-const CARGO_SETTINGS: &str = ".cargo/config.toml";
-/// Paths that hand-outs had up to release 0.7.0. In a later hand-out, such a file is the student's
-/// own.
-const RETIRED: &[&str] = &[
-    "CHANGELOG.md",
-    "docs/battery-4.md",
-    "docs/debugging.md",
-    "docs/decisions.md",
-    "docs/design/lateness.md",
-    "docs/results.md",
-    "docs/stability.md",
-    "docs/submissions.md",
-    "grader/Cargo.toml",
-    "grader/build.rs",
-    "grader/help",
-    "grader/mutants",
-    "grader/src",
-    "harness",
-    "serve/Cargo.toml",
-    "serve/page",
-    "serve/src",
-    "serve/tests",
-    "tests/crates",
-    "tests/mutants",
-    "tests/picture",
-    "tests/record",
-];
+/// How many edited files an error names. Without a record, all files of a hand-out may be among them.
+const NAMED_MAX: usize = 50;
+
+/// What an update does about the edited files that it must replace or remove.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Edits {
+    Stop,
+    Overwrite,
+}
 
 /// Makes the hand-out in `folder` like the one in `new`, which comes from the lab in `source`.
-pub(super) fn update(source: &Path, new: &Path, folder: &Path) -> Result<(), GradeError> {
-    let below = |root: &Path, place: &Path| -> BTreeSet<PathBuf> {
-        let files = if place.is_file() {
-            vec![place.to_owned()]
-        } else {
-            files_below(place).unwrap_or_default()
-        };
-        files.iter().filter_map(|file| Some(file.strip_prefix(root).ok()?.to_owned())).collect()
-    };
-    let own: Vec<&str> =
-        student_crates::names().chain(SETTINGS).filter(|name| folder.join(name).exists()).collect();
-    let is_framework = |path: &&PathBuf| !own.iter().any(|name| path.starts_with(name));
-    let differs =
-        |path: &&PathBuf| fs::read(new.join(path)).ok() != fs::read(folder.join(path)).ok();
-
-    // Also collect the old framework files that `new` lacks. A leftover source file can break the
-    // build.
-    let mut paths = below(new, new);
-    let retired = if has_framework_folder(folder) { &[] } else { RETIRED };
-    let others = retired.iter().chain(&[STAGE_FILE]).map(|&place| place.to_owned());
-    for place in files::framework().chain(others) {
-        paths.extend(below(folder, &folder.join(place)));
+pub(super) fn update(
+    source: &Path,
+    new: &Path,
+    folder: &Path,
+    edits: Edits,
+) -> Result<(), GradeError> {
+    let mut changes = Changes::find(source, new, folder)?;
+    if edits == Edits::Stop && !changes.edited.is_empty() {
+        return Err(refusal(source, folder, &changes));
     }
-    paths.remove(Path::new(lock_file::NAME));
     let all_kept = folder.join(KEPT);
     let kept = all_kept.join((last_number_in(&all_kept) + 1).to_string());
     let news = news(new, folder, &kept);
-    let mut changed: Vec<&PathBuf> = paths.iter().filter(is_framework).filter(differs).collect();
     // Removals come first, so that an interrupted update still finds the retired files.
-    changed.sort_by_key(|path| new.join(path).exists());
-    for path in &changed {
+    changes.changed.sort_by_key(|path| new.join(path).exists());
+    for path in &changes.changed {
         let from = new.join(path);
         let to = folder.join(path);
         if to.exists() {
@@ -95,28 +58,81 @@ pub(super) fn update(source: &Path, new: &Path, folder: &Path) -> Result<(), Gra
             remove_empty_folders_around(&to);
         }
     }
-    let mut count = changed.len() + update_cargo_settings(new, folder, &kept)?;
+    changes.record.write(folder)?;
+    let mut count = changes.changed.len();
     count += update_manifests(folder, &kept)?;
     count += update_lock_file(source, new, folder, &kept)?;
     remark!("handout {} changed in {}", counted(count, "file"), folder.display());
     news.iter().for_each(|line| remark!("{line}"));
     if kept.exists() {
         write_bytes(b"*\n", &all_kept.join(".gitignore"))?;
-        remark!(
-            "kept    each replaced or removed file in `{}`; if you had changed or added one, it is there",
-            kept.display()
+        remark!("kept    each replaced or removed file in `{}`", kept.display());
+    }
+    tell_what_stays(source, new, folder, &changes);
+    Ok(())
+}
+
+fn refusal(source: &Path, folder: &Path, changes: &Changes<'_>) -> GradeError {
+    let mut why = format!(
+        "the update would replace or remove these files in `{}`, and you have edited or added them",
+        folder.display()
+    );
+    if changes.old_record.is_empty() {
+        why.push_str("; or they are only outdated, which a hand-out before 0.9.0 does not record");
+    }
+    for name in names(&changes.edited).iter().take(NAMED_MAX) {
+        why.push_str(&format!("\n  {name}"));
+    }
+    if NAMED_MAX < changes.edited.len() {
+        why.push_str(&format!("\n  and {} more", changes.edited.len() - NAMED_MAX));
+    }
+    let mut instead =
+        format!("the same command with --overwrite, which moves these files to `{KEPT}/`");
+    if is_project(source) {
+        instead.push_str(
+            "\n        to keep an edit, first make it in the project: in `handout/`, `docs/` or \
+             `tests/grading.toml`",
         );
     }
-    let manifests = student_crates::names().map(|krate| Path::new(krate).join("Cargo.toml"));
-    let others: Vec<String> =
-        manifests.filter(|path| differs(&path)).map(|path| path.display().to_string()).collect();
-    if !others.is_empty() {
+    GradeError::usage(why, &instead)
+}
+
+fn names(paths: &[PathBuf]) -> Vec<String> {
+    paths.iter().map(|path| path.display().to_string()).collect()
+}
+
+/// Names the files that still differ from those in `new`.
+fn tell_what_stays(source: &Path, new: &Path, folder: &Path, changes: &Changes<'_>) {
+    if !changes.kept_pages.is_empty() {
+        remark!("keeps   your edits of {}", some_of(&names(&changes.kept_pages)));
+    }
+    if !changes.held_back.is_empty() {
+        let skeletons =
+            if is_project(source) { source.join(files::SKELETONS) } else { source.into() };
+        remark!(
+            "keeps   {}, because you have worked on that crate; the newer skeleton is in `{}`",
+            names(&changes.held_back).join(", "),
+            skeletons.display()
+        );
+    }
+    let settings = fs::read_to_string(folder.join(CARGO_SETTINGS));
+    if settings.is_ok_and(|text| !text.contains("LAB_RUNNER")) {
+        remark!(
+            "note    your own `{CARGO_SETTINGS}` stays, so the battery's flags need `--test battery`, \
+             and doc tests need `--doc`; to avoid both, add the lines of a new hand-out's file to it"
+        );
+    }
+    let mut manifests =
+        Vec::from_iter(student_crates::names().map(|krate| Path::new(krate).join("Cargo.toml")));
+    manifests.retain(|path| {
+        fs::read(new.join(path)).is_ok_and(|lab| fs::read(folder.join(path)).ok() != Some(lab))
+    });
+    if !manifests.is_empty() {
         remark!(
             "note    the grader uses the lab's own manifests, which differ from {}",
-            some_of(&others)
+            some_of(&names(&manifests))
         );
     }
-    Ok(())
 }
 
 /// Replaces the lock file in `folder` with that of `new`, and fits it to the student's manifests.
@@ -166,33 +182,6 @@ fn news(new: &Path, folder: &Path, kept: &Path) -> Vec<String> {
     lines
 }
 
-/// Updates the cargo settings, unless the student has written their own. Returns the number of
-/// changed files.
-fn update_cargo_settings(new: &Path, folder: &Path, kept: &Path) -> Result<usize, GradeError> {
-    let mut count = 0;
-    for place in student_crates::names().chain([""]) {
-        let settings = Path::new(place).join(CARGO_SETTINGS);
-        let [from, to] = [new, folder].map(|root| root.join(&settings));
-        if is_missing_or_outdated(&to, &from) {
-            if to.exists() {
-                move_to(&to, &kept.join(&settings))?;
-            }
-            copy(&from, &to).map_err(GradeError::not_written(to))?;
-            count += 1;
-        } else if place.is_empty() && from.exists() && !names_the_runner(&to) {
-            remark!(
-                "note    your own `{CARGO_SETTINGS}` stays, so the battery's flags need `--test battery`, \
-                 and doc tests need `--doc`; to avoid both, add the lines of a new hand-out's file to it"
-            );
-        }
-    }
-    Ok(count)
-}
-
-fn names_the_runner(settings: &Path) -> bool {
-    fs::read_to_string(settings).is_ok_and(|text| text.contains("LAB_RUNNER"))
-}
-
 /// Updates the manifests of the students' crates. Returns the number of changed files.
 fn update_manifests(folder: &Path, kept: &Path) -> Result<usize, GradeError> {
     let sources = sources_in(folder).unwrap_or_default();
@@ -217,12 +206,4 @@ fn update_manifests(folder: &Path, kept: &Path) -> Result<usize, GradeError> {
         }
     }
     Ok(count)
-}
-
-/// Whether `file` is missing, or is an older version of the lab's settings in `new`. The lab's own
-/// versions are recognised by the comment in their first line.
-fn is_missing_or_outdated(file: &Path, new: &Path) -> bool {
-    let Ok(new) = fs::read_to_string(new) else { return false };
-    let Ok(old) = fs::read_to_string(file) else { return !file.exists() };
-    old.lines().next() == new.lines().next() && old.lines().ne(new.lines())
 }
