@@ -99,3 +99,25 @@ fn a_hand_out_of_0_9_0_needs_no_record() {
     course.succeed("project", "handout lab 2B --update");
     assert!(course.read("lab/LICENSE-MIT").ends_with("Newer.\n"));
 }
+
+#[test]
+fn a_file_in_the_folder_handout_reaches_the_students_and_no_other_does() {
+    let course = Course::new();
+    course.succeed("project", "handout ann 2A");
+    let added = ["syllabus.md", "docs/week-1.md", ".github/ci.yml", "raft/tests/given.rs"];
+    for name in added.iter().chain(&["syllabus.md~"]) {
+        course.write(&format!("project/handout/{name}"), "for students");
+    }
+    course.write("project/docs/solutions.md", "for assistants");
+    course.succeed("project", "handout lab 2A");
+    course.succeed("lab", "handout ann --update");
+    let has = |name: &str| course.path("ann").join(name).exists();
+    assert!(added.into_iter().all(has) && !has("syllabus.md~") && !has("docs/solutions.md"));
+
+    fs::remove_file(course.path("project/handout/syllabus.md")).expect("the syllabus");
+    course.succeed("project", "handout ann --update");
+    assert!(!has("syllabus.md"));
+    course.write("project/handout/docs/lab2.md", "mine");
+    let output = course.run("project", "handout other");
+    assert!(output.code == 3 && output.err.contains("`handout/docs/lab2.md`"), "{}", output.err);
+}

@@ -164,7 +164,7 @@ impl<'a> Changes<'a> {
 }
 
 /// Whether `path` is the manifest or a source of `krate`.
-fn is_compiled(krate: &str, path: &Path) -> bool {
+pub(super) fn is_compiled(krate: &str, path: &Path) -> bool {
     let krate = Path::new(krate);
     path == krate.join(manifests::NAME)
         || (path.starts_with(krate.join("src")) && student_crates::is_source(path))

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 use std::fs::{self, File};
 use std::io;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 use lab_bans::{Manifest, original_manifests, without_unit_tests};
 use lab_mutants::{Catalogue, GUIDE_FILE, guide};
@@ -12,7 +12,7 @@ use lab_record::places::in_hand_out;
 
 use super::record::Record;
 use super::stage::{self, Stage};
-use super::{manifests, readme};
+use super::{additions, manifests, readme};
 use crate::build::workspace::sources_in;
 use crate::error::GradeError;
 use crate::lab::points::Grading;
@@ -20,6 +20,8 @@ use crate::lab::{STAGE_FILE, layout, optional, student_crates};
 use crate::support::files::{copy, copy_file, files_below, write_bytes};
 
 pub(super) const SKELETONS: &str = "handout";
+/// The file in that folder with the members of a hand-out's workspace.
+pub(super) const MEMBERS: &str = "workspace.toml";
 
 /// The files that [`layout`] lists, the settings of each student crate, and the page of each lab.
 fn copied() -> BTreeSet<String> {
@@ -43,7 +45,9 @@ fn place_of(path: &str) -> String {
 pub(super) fn copy_hand_out(from: &Path, folder: &Path) -> Result<(), GradeError> {
     replace_sources(from, folder)?;
     let made = [manifests::NAME, STAGE_FILE, GUIDE_FILE].map(str::to_owned);
-    for path in framework().chain(made).filter(|it| from.join(it).exists()) {
+    let record = Record::read(from);
+    let paths = framework().chain(made).map(PathBuf::from).chain(record.paths().cloned());
+    for path in paths.filter(|it| from.join(it).exists()) {
         copy(&from.join(&path), &folder.join(&path)).map_err(GradeError::not_written(folder))?;
     }
     Ok(())
@@ -64,6 +68,7 @@ pub(super) fn write(project: &Path, folder: &Path, stage: &Stage) -> Result<usiz
         return Err(GradeError::usage(why, "./grade.sh handout --help"));
     }
     check_hidden_tests(project)?;
+    let added = additions::find(project)?;
     let common_bugs = guide(&Catalogue::read(project)?);
     fs::create_dir_all(folder).map_err(GradeError::not_written(folder))?;
     let mut entries = fs::read_dir(folder).map_err(GradeError::not_written(folder))?;
@@ -89,11 +94,17 @@ pub(super) fn write(project: &Path, folder: &Path, stage: &Stage) -> Result<usiz
     stage::write_points(folder, stage, &public)?;
     let grading = Grading::of_project(folder)?;
     let crates = stage::limit_battery(folder, stage, &grading)?;
-    let members = project.join(SKELETONS).join("workspace.toml");
+    let members = project.join(SKELETONS).join(MEMBERS);
     manifests::write_root(project, &members, folder, &crates)?;
     keep_originals(folder)?;
     readme::fill_in(folder, &grading, stage.is_whole)?;
     write_bytes(common_bugs.as_bytes(), &folder.join(GUIDE_FILE))?;
+    for path in added {
+        let to = folder.join(&path);
+        let from = project.join(SKELETONS).join(path);
+        let made = fs::create_dir_all(to.parent().unwrap_or(folder));
+        made.and_then(|()| fs::copy(from, &to)).map_err(GradeError::not_written(to))?;
+    }
     if !stage.is_whole {
         stage::write_parts(folder, &stage.parts)?;
     }
@@ -137,7 +148,8 @@ fn keep_originals(folder: &Path) -> Result<(), GradeError> {
 fn check_hidden_tests(project: &Path) -> Result<(), GradeError> {
     let hidden = Grading::of_project(project)?.hidden.and_then(|it| it.canonicalize().ok());
     let Some(hidden) = hidden else { return Ok(()) };
-    let mut copied = copied().into_iter().filter_map(|path| project.join(path).canonicalize().ok());
+    let copied = copied().into_iter().chain([SKELETONS.to_owned()]);
+    let mut copied = copied.filter_map(|path| project.join(path).canonicalize().ok());
     if copied.any(|folder| hidden.starts_with(folder)) {
         let why = format!("the hidden tests in `{}` would be in the hand-out", hidden.display());
         return Err(GradeError::usage(why, "the same command after you have moved them"));

@@ -1,5 +1,6 @@
 //! Writes or updates the hand-out, and checks that it can be solved.
 
+mod additions;
 mod changes;
 mod check;
 mod crate_manifest;

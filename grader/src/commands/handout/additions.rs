@@ -1,0 +1,62 @@
+//! Finds the files that an instructor has added to `handout/`, such as a syllabus.
+//!
+//! That folder exists only for students. A new file anywhere else may be a solution, so it stays out.
+
+use std::path::{Path, PathBuf};
+use std::{fs, io};
+
+use lab_mutants::GUIDE_FILE;
+
+use super::files::{self, SKELETONS};
+use super::{changes, manifests, record};
+use crate::error::GradeError;
+use crate::lab::{layout, student_crates};
+use crate::support::files::is_litter;
+
+/// The added files, by their paths in a hand-out. None may take the place of a file of the lab.
+pub(super) fn find(project: &Path) -> Result<Vec<PathBuf>, GradeError> {
+    let root = project.join(SKELETONS);
+    let mut paths = Vec::new();
+    collect(&root, Path::new(""), &mut paths)
+        .map_err(|error| GradeError::NotRead { path: root, why: error.to_string() })?;
+    paths.retain(|path| !is_of_lab(path));
+    let made = [manifests::NAME, GUIDE_FILE].map(str::to_owned);
+    let places = Vec::from_iter(files::framework().chain(made));
+    let is_taken = |path: &&PathBuf| {
+        record::is_bookkeeping(path) || places.iter().any(|place| path.starts_with(place))
+    };
+    if let Some(path) = paths.iter().find(is_taken) {
+        let why =
+            format!("`{SKELETONS}/{}` is in the place of the lab's own files", path.display());
+        let instead = "the same command after you have moved it; to change a file of the lab, edit it \
+                       where the project has it";
+        return Err(GradeError::usage(why, instead));
+    }
+    Ok(paths)
+}
+
+/// Whether a hand-out gets this file of `handout/` in another way.
+fn is_of_lab(path: &Path) -> bool {
+    let is_source = student_crates::is_source(path)
+        && student_crates::names().any(|krate| changes::is_compiled(krate, path));
+    let in_project = Path::new(SKELETONS).join(path);
+    is_source
+        || path == Path::new(files::MEMBERS)
+        || layout::handed_out().any(|place| in_project.starts_with(place))
+}
+
+/// Follows links, because an instructor may keep the syllabus elsewhere.
+fn collect(root: &Path, folder: &Path, paths: &mut Vec<PathBuf>) -> io::Result<()> {
+    for entry in fs::read_dir(root.join(folder))? {
+        let path = folder.join(entry?.file_name());
+        if is_litter(&path) || path.ends_with("target") || path.ends_with(".git") {
+            continue;
+        }
+        if fs::metadata(root.join(&path))?.is_dir() {
+            collect(root, &path, paths)?;
+        } else {
+            paths.push(path);
+        }
+    }
+    Ok(())
+}
