@@ -124,6 +124,8 @@ fn the_hand_out_of_each_release_becomes_a_present_one() {
             // The lock file depends on the student's manifests.
             all.retain(|path, _| !is_of_student(path) && path != "Cargo.lock");
             all.retain(|path, _| !path.starts_with(".before-update/"));
+            // The record lists only the skeletons that the hand-out has really got.
+            assert!(all.remove("framework/handed-out.txt").is_some(), "{release}");
         }
         let differs = |path: &&String| after.get(*path) != expected.get(*path);
         let others = Vec::from_iter(after.keys().chain(expected.keys()).filter(differs));

@@ -42,9 +42,11 @@ pub(super) fn compare(krate: &str, new: &Path, folder: &Path, record: &Record) -
     for path in paths {
         let Some(newer) = read(new, &path) else { continue };
         let has_same_code = read(folder, &path).is_some_and(|old| code(&old) == code(&newer));
+        // The record lacks the skeletons of hand-outs that began before release 0.9.0.
+        let is_comparable = record.lists(&path) || !folder.join(&path).exists();
         if has_same_code && !is_own(&path) {
             skeletons.changed.push(path);
-        } else if !record.matches(new, &path) {
+        } else if is_comparable && !record.matches(new, &path) {
             skeletons.held_back.push(path);
         }
     }
