@@ -8,6 +8,7 @@ use regex_lite::Regex;
 use tempfile::TempDir;
 
 use crate::common::run;
+use crate::course_project::Course;
 use crate::handout::{CRATES, files, handout_with, project};
 
 fn hand_out(parts: &[&str]) -> TempDir {
@@ -93,6 +94,36 @@ fn no_link_in_its_pages_is_dead() {
     fs::write(folder.path().join("docs/new.md"), page).expect("a file");
     let dead = ["docs/new.md: ](gone.md)", "docs/new.md: ](lab2.md#gone)"];
     assert_eq!(dead_links(folder.path()), dead);
+}
+
+#[test]
+fn a_lab_without_a_part_in_the_points_file_is_left_out() {
+    let course = Course::new();
+    course.succeed("project", "handout ann 2A");
+    course.append("ann/shardkv/src/clerk.rs", "// Mine.\n");
+    let all = course.read("project/tests/grading.toml");
+    let mut points: toml::Table = all.parse().expect("TOML");
+    points["part"].as_table_mut().expect("parts").retain(|name, _| !name.starts_with(['1', '4']));
+    course.write("project/tests/grading.toml", &points.to_string());
+
+    course.succeed("project", "handout lab");
+    course.succeed("project", "handout ann --update");
+    fs::remove_dir_all(course.path("ann/.before-update")).expect("the backup");
+    for folder in ["lab", "ann"] {
+        let has = |name: &str| course.path(folder).join(name).exists();
+        assert!(!["kvsrv", "shardctrler", "docs/lab1.md", "docs/lab4.md"].into_iter().any(has));
+        assert!(has("kvraft") && has("docs/lab3.md"), "a later stage needs them");
+        assert_eq!(has("shardkv/Cargo.toml"), folder == "ann", "only work stays");
+        assert_eq!(dead_links(&course.path(folder)), [""; 0]);
+        let mut cargo = Command::new(env!("CARGO"));
+        cargo.args(["tree", "--offline", "--locked"]).current_dir(course.path(folder));
+        let output = run(cargo);
+        assert!(output.code == 0 && !output.err.contains("warning"), "{}", output.err);
+    }
+
+    course.write("project/tests/grading.toml", &all);
+    course.succeed("project", "handout lab --update");
+    assert!(course.path("lab/kvsrv/src/lib.rs").exists());
 }
 
 #[test]

@@ -73,11 +73,15 @@ impl<'a> Changes<'a> {
             kept_pages: Vec::new(),
             held_back: Vec::new(),
         };
+        // A crate that the course has dropped stays whole if somebody has worked on it.
+        let is_left_alone =
+            |krate: &str| !new.join(krate).exists() && !skeletons::is_untouched(krate, folder);
         for path in changes.different_files() {
             let krate = student_crates::names().find(|krate| path.starts_with(krate));
             match krate {
                 Some(krate) if !folder.join(krate).exists() => changes.changed.push(path),
                 Some(krate) if is_compiled(krate, &path) => {} // `add_crate` decides
+                Some(krate) if is_left_alone(krate) => {}
                 Some(_) => changes.add_setting(path),
                 None if SETTINGS.iter().any(|it| path.starts_with(it)) => changes.add_setting(path),
                 None => changes.add_file_of_lab(path),

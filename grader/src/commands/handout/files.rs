@@ -12,7 +12,7 @@ use lab_record::places::in_hand_out;
 
 use super::record::Record;
 use super::stage::{self, Stage};
-use super::{additions, manifests, readme};
+use super::{additions, manifests, readme, unused};
 use crate::build::workspace::sources_in;
 use crate::error::GradeError;
 use crate::lab::points::Grading;
@@ -69,6 +69,7 @@ pub(super) fn write(project: &Path, folder: &Path, stage: &Stage) -> Result<usiz
     }
     check_hidden_tests(project)?;
     let added = additions::find(project)?;
+    let unused = unused::crates(project, &public)?;
     let common_bugs = guide(&Catalogue::read(project)?);
     fs::create_dir_all(folder).map_err(GradeError::not_written(folder))?;
     let mut entries = fs::read_dir(folder).map_err(GradeError::not_written(folder))?;
@@ -93,12 +94,14 @@ pub(super) fn write(project: &Path, folder: &Path, stage: &Stage) -> Result<usiz
     }
     stage::write_points(folder, stage, &public)?;
     let grading = Grading::of_project(folder)?;
-    let crates = stage::limit_battery(folder, stage, &grading)?;
+    let crates = stage::limit_battery(folder, stage, &grading, &unused)?;
     let members = project.join(SKELETONS).join(MEMBERS);
     manifests::write_root(project, &members, folder, &crates)?;
-    keep_originals(folder)?;
+    manifests::remove_members(folder, &unused)?;
     readme::fill_in(folder, &grading, stage.is_whole)?;
     write_bytes(common_bugs.as_bytes(), &folder.join(GUIDE_FILE))?;
+    unused::remove_from(folder, &unused)?;
+    keep_originals(folder)?;
     for path in added {
         let to = folder.join(&path);
         let from = project.join(SKELETONS).join(path);
@@ -138,7 +141,9 @@ fn copy_without_tests(project: &Path, path: &str, folder: &Path) -> io::Result<(
 /// Saves a copy of each manifest. A self-check builds with these copies, so a student's edits of
 /// the manifests do not affect it.
 fn keep_originals(folder: &Path) -> Result<(), GradeError> {
-    for Manifest { path, original } in original_manifests(folder) {
+    let mut manifests = original_manifests(folder);
+    manifests.retain(|manifest| folder.join(&manifest.path).exists());
+    for Manifest { path, original } in manifests {
         let to = folder.join(original);
         copy(&folder.join(path), &to).map_err(GradeError::not_written(to))?;
     }

@@ -38,6 +38,26 @@ pub(super) fn write_root(
     write_bytes(manifest.to_string().as_bytes(), &folder.join(NAME))
 }
 
+/// Takes these `crates` out of the root manifest in `folder`.
+pub(super) fn remove_members(folder: &Path, crates: &[&str]) -> Result<(), GradeError> {
+    let remove_keys = |table: Option<&mut Item>| {
+        if let Some(table) = table.and_then(Item::as_table_like_mut) {
+            crates.iter().for_each(|krate| drop(table.remove(krate)));
+        }
+    };
+    edit(&folder.join(NAME), |manifest| {
+        if let Some(members) = manifest["workspace"]["members"].as_array_mut() {
+            members.retain(|member| !member.as_str().is_some_and(|it| crates.contains(&it)));
+        }
+        remove_keys(manifest["workspace"].get_mut("dependencies"));
+        // Cargo warns about the settings of a package that it does not find.
+        let profiles = manifest.get_mut("profile").and_then(Item::as_table_like_mut);
+        for (_, profile) in profiles.into_iter().flat_map(|it| it.iter_mut()) {
+            remove_keys(profile.as_table_like_mut().and_then(|it| it.get_mut("package")));
+        }
+    })
+}
+
 fn move_paths(dependencies: &mut dyn TableLike) {
     for (_, dependency) in dependencies.iter_mut() {
         let path = dependency.as_table_like_mut().and_then(|it| it.get_mut("path")?.as_value_mut());

@@ -14,6 +14,7 @@ mod record;
 mod runs;
 mod skeletons;
 mod stage;
+mod unused;
 mod update;
 
 use std::collections::BTreeSet;

@@ -85,13 +85,15 @@ pub(super) fn limit_battery(
     folder: &Path,
     stage: &Stage,
     grading: &Grading,
+    unused: &[&str],
 ) -> Result<Vec<&'static str>, GradeError> {
-    // A whole hand-out keeps all crates: an instructor may grade in it with hidden tests that run
-    // any crate.
+    // A whole hand-out builds all its crates: an instructor may grade in it with hidden tests that
+    // run any of them.
     let is_run = |krate: &&str| {
         stage.is_whole || grading.test_names().any(|test| grading.can_run(&test, krate))
     };
-    let crates = Vec::from_iter(student_crates::names().filter(is_run));
+    let crates =
+        Vec::from_iter(student_crates::names().filter(|it| !unused.contains(it)).filter(is_run));
     let has_lab_5 = !grading.optional_parts().is_empty();
     manifests::limit_battery(folder, &crates, has_lab_5)?;
     write_bytes(binding::of_hand_out(&crates).as_bytes(), &folder.join(binding::FILE))?;
