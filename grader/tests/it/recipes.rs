@@ -62,7 +62,6 @@ fn gradescope() -> Option<Lab> {
         lab.write(&format!("lab/{name}"), recipe(&format!("gradescope/{name}")));
     }
     fs::rename(path(&lab, "lab"), path(&lab, "source")).expect("the folder");
-    lab.write("submission_metadata.json", r#"{"id": 4711, "assignment": {"id": 2}}"#);
     Some(lab)
 }
 
