@@ -1,7 +1,7 @@
 # shellcheck shell=sh disable=SC2034
 # The settings of the assignment. setup.sh and run_autograder read them.
 
-# The parts that are due.
+# The parts that are due. Those that you name in `./grade.sh gradescope` replace them.
 PARTS="2A"
 
 # `both` also runs tests under the real clock, and needs a container with two cores.

@@ -6,6 +6,7 @@ pub(crate) mod cli;
 mod decide;
 mod go;
 pub(crate) mod grade;
+mod gradescope;
 pub(crate) mod handout;
 pub(crate) mod history;
 pub(crate) mod merge;

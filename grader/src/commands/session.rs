@@ -10,6 +10,7 @@ use crate::commands::cli::{Cli, Command};
 use crate::commands::decide;
 use crate::commands::go;
 use crate::commands::grade;
+use crate::commands::gradescope;
 use crate::commands::handout;
 use crate::commands::history;
 use crate::commands::merge;
@@ -58,12 +59,14 @@ pub(crate) fn run() -> u8 {
     }
 }
 
-/// The command-line arguments. With `--out`, a first argument `decide` or `go` names a folder of
-/// submissions, so it gets the prefix `./` to keep clap from reading it as a command.
+/// The command-line arguments. With `--out`, a first argument `decide`, `go` or `gradescope` names a
+/// folder of submissions, so it gets the prefix `./` to keep clap from reading it as a command.
 fn words() -> Vec<OsString> {
     let mut words: Vec<OsString> = std::env::args_os().collect();
     let has_out = words.iter().any(|word| word.as_encoded_bytes().starts_with(b"--out"));
-    if has_out && words.get(1).is_some_and(|word| word == "decide" || word == "go") {
+    if has_out
+        && words.get(1).is_some_and(|word| word == "decide" || word == "go" || word == "gradescope")
+    {
         words[1] = PathBuf::from(".").join(&words[1]).into();
     }
     words
@@ -78,6 +81,7 @@ fn call(mut cli: Cli) -> Result<u8, GradeError> {
         Some(Command::Merge(args)) => merge::merge(&args),
         Some(Command::Mutants(args)) => mutants::run(&args),
         Some(Command::Handout(args)) => handout::handout(&args),
+        Some(Command::Gradescope(args)) => gradescope::gradescope(&args),
         Some(Command::Decide(args)) => decide::decide(&args),
         Some(Command::Undo(args)) => undo::undo(&args),
         Some(Command::History(args)) => history::history(&args),

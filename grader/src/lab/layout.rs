@@ -74,6 +74,7 @@ const FILES: &[(&str, Role)] = &[
     ("docs", Instructor),
     ("go", Instructor),
     ("handout", Instructor),
+    ("recipes", Instructor),
     ("selftest", Instructor),
     ("xtask", Instructor),
 ];

@@ -16,7 +16,8 @@ pub(crate) fn zip(files: &[File], method: CompressionMethod) -> io::Result<Vec<u
         .last_modified_time(DateTime::default());
     let mut archive = ZipWriter::new(Cursor::new(Vec::new()));
     for (path, content) in files {
-        archive.start_file(path.as_str(), options)?;
+        let mode = if content.starts_with(b"#!/") { 0o755 } else { 0o644 };
+        archive.start_file(path.as_str(), options.unix_permissions(mode))?;
         archive.write_all(content)?;
     }
     Ok(archive.finish()?.into_inner())

@@ -21,6 +21,7 @@ mod drawing;
 mod ended_early;
 mod feedback;
 mod full_disk;
+mod gradescope;
 mod handout;
 mod handout_contents;
 mod handout_edits;

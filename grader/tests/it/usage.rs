@@ -23,9 +23,18 @@ fn help_names_every_exit_code() {
 #[test]
 fn grade_sh_prints_the_same_help() {
     let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("..");
-    for command in
-        ["grade", "stress", "merge", "mutants", "replay", "handout", "decide", "undo", "history"]
-    {
+    for command in [
+        "grade",
+        "stress",
+        "merge",
+        "mutants",
+        "replay",
+        "handout",
+        "gradescope",
+        "decide",
+        "undo",
+        "history",
+    ] {
         let mut grader = grader();
         let message = if command == "grade" { &["--help"][..] } else { &[command, "--help"] };
         let output = run({

@@ -3,6 +3,7 @@
 //! Without a command, the grader grades. A command with many flags has its own file here.
 
 mod grade;
+mod gradescope;
 mod mutants;
 mod replay;
 mod stress;
@@ -23,6 +24,7 @@ use crate::students::intake::Sources;
 use crate::support::print::remark;
 
 pub(crate) use grade::GradeArgs;
+pub(crate) use gradescope::GradescopeArgs;
 pub(crate) use mutants::{MutantsArgs, Until};
 pub(crate) use replay::ReplayArgs;
 pub(crate) use stress::{Profile, StressArgs};
@@ -54,6 +56,7 @@ pub(crate) enum Command {
     Mutants(MutantsArgs),
     Replay(ReplayArgs),
     Handout(HandoutArgs),
+    Gradescope(GradescopeArgs),
     Decide(DecideArgs),
     Undo(UndoArgs),
     History(HistoryArgs),
@@ -349,6 +352,7 @@ impl Cli {
             Some(Command::Merge(args)) => args.place.find_framework(),
             Some(Command::Mutants(args)) => args.place.find_framework(),
             Some(Command::Handout(args)) => args.place.find_framework(),
+            Some(Command::Gradescope(args)) => args.find_project(),
             Some(Command::Go(args)) => args.place.find_framework(),
             Some(Command::Decide(_) | Command::Undo(_) | Command::History(_)) => Ok(()),
         }

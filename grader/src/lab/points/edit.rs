@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use toml_edit::{DocumentMut, Item, TomlError};
+use toml_edit::{DocumentMut, Item, TomlError, value};
 
 /// Returns the points file `text` with only these `parts`, and without the key `hidden`.
 pub(crate) fn with_parts(text: &str, parts: &BTreeSet<String>) -> Result<String, TomlError> {
@@ -14,6 +14,13 @@ pub(crate) fn with_parts(text: &str, parts: &BTreeSet<String>) -> Result<String,
             all.remove(name);
         }
     }
+    Ok(file.to_string())
+}
+
+/// Returns the points file `text` with `folder` as its key `hidden`.
+pub(crate) fn with_hidden_folder(text: &str, folder: &str) -> Result<String, TomlError> {
+    let mut file: DocumentMut = text.parse()?;
+    file["hidden"] = value(folder);
     Ok(file.to_string())
 }
 

@@ -92,10 +92,10 @@ fn test_a_library(act: &Act, course: &Shell) {
 
 fn pack_autograders(act: &Act, course: &Shell) {
     let page = "docs/autograders.md";
-    let commit = "git init -q && git add grade.sh recipes
-                  git -c user.name=instructor -c user.email=instructor@course.invalid commit -qm lab";
-    course.run(commit).succeeds();
-    course.run(&*act.quote(page, "git archive")).succeeds();
+    course
+        .run(&*act.quote(page, "./grade.sh gradescope"))
+        .succeeds_cleanly()
+        .says("with 15 points");
     let packed = course.run("unzip -Z1 autograder.zip").succeeds();
     for file in ["setup.sh", "run_autograder", "settings.sh", "grade.sh"] {
         assert!(packed.text.lines().any(|it| it == file), "{file} is not at the top of\n{packed}");
