@@ -12,7 +12,7 @@ use crate::exit_code;
 use crate::lab::points::Grading;
 use crate::reports::progress::Progress;
 use crate::reports::{coverage, rates, thousands};
-use crate::results::{self, Entry, FILE, Head, Log, Reaches, Tally};
+use crate::results::{self, Entry, Head, Log, Reaches, Tally};
 use crate::run::plan::{Run, default_parallel_runs};
 use crate::run::pool::in_parallel;
 use crate::run::report::RunReport;
@@ -195,7 +195,7 @@ impl Results {
         let folder = args.out.clone().or_else(|| free.find(|folder| !folder.exists()));
         let folder = folder.expect("numbers do not end");
         let mut tally = Tally::default();
-        let log = if args.resume && folder.join(FILE).exists() {
+        let log = if args.resume && Log::exists_in(&folder) {
             let known = results::read(&folder, |entry| {
                 tally.add(&entry);
             })?;

@@ -3,7 +3,7 @@
 
 use std::collections::BTreeMap;
 use std::fs::{File, OpenOptions};
-use std::io::{ErrorKind, Write};
+use std::io::{BufRead, BufReader, ErrorKind, Write};
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
@@ -228,10 +228,24 @@ pub(crate) struct Log {
 }
 
 impl Log {
+    /// Whether `folder` has a log. A file without a whole head, as a full disk leaves it, is none.
+    pub(crate) fn exists_in(folder: &Path) -> bool {
+        let path = folder.join(FILE);
+        let mut line = Vec::new();
+        let read = File::open(&path).and_then(|it| BufReader::new(it).read_until(b'\n', &mut line));
+        if read.is_err() {
+            return path.exists();
+        }
+        line.ends_with(b"\n") || !serde_json::from_slice::<Line>(&line).is_err_and(|it| it.is_eof())
+    }
+
     /// Begins the log in a folder that has none.
     pub(crate) fn begin(folder: &Path, head: Head) -> Result<Self, GradeError> {
         let path = folder.join(FILE);
         std::fs::create_dir_all(folder).map_err(GradeError::not_written(&path))?;
+        if !Log::exists_in(folder) {
+            let _ = std::fs::remove_file(&path); // if it stays, the next step reports it
+        }
         let created = File::create_new(&path);
         if created.as_ref().is_err_and(|error| error.kind() == ErrorKind::AlreadyExists) {
             let why = format!("there are results in `{}` already", folder.display());

@@ -329,3 +329,16 @@ fn the_slurm_recipe_runs_the_share_of_its_index() {
     assert_eq!(output.total(), "total 10 runs: 10 passed", "a 64th\n{}", output.err);
     assert!(output.err.contains("share 3/64"), "{}", output.err);
 }
+
+#[test]
+fn a_run_that_began_on_a_full_disk_starts_again() {
+    let fixture = Fixture::new(&["passes"]);
+    std::fs::create_dir(fixture.path("night")).expect("a folder");
+    for (text, code) in [("", 0), ("{\"line\":\"head\",\"form", 0), ("my notes", 3)] {
+        for flags in [&[][..], &["--resume"]] {
+            std::fs::write(fixture.path("night/runs.jsonl"), text).expect("a file");
+            let output = stress(&fixture, &[&["--runs", "2", "--out", "night"], flags].concat());
+            assert_eq!(output.code, code, "{text} {flags:?}\n{}", output.err);
+        }
+    }
+}
