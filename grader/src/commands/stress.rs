@@ -1,6 +1,7 @@
 //! Runs tests with many seeds, and reports how often they fail, and in which ways.
 
 use std::fs;
+use std::io::ErrorKind;
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
@@ -12,6 +13,7 @@ use crate::exit_code;
 use crate::lab::points::Grading;
 use crate::reports::progress::Progress;
 use crate::reports::{coverage, rates, thousands};
+use crate::results::ledger::Lock;
 use crate::results::{self, Entry, Head, Log, Reaches, Tally};
 use crate::run::plan::{Run, default_parallel_runs};
 use crate::run::pool::in_parallel;
@@ -176,6 +178,12 @@ pub(crate) fn worst_code(tally: &Tally) -> u8 {
     exit_code::worst(there_are.map(exit_code::of_verdict)).unwrap_or(exit_code::NOTHING_SELECTED)
 }
 
+/// Creates `folder`, unless another command has it. Other errors show when the log is written.
+fn claim(folder: &Path) -> bool {
+    let _ = folder.parent().map(fs::create_dir_all);
+    !fs::create_dir(folder).is_err_and(|error| error.kind() == ErrorKind::AlreadyExists)
+}
+
 /// Writes the results of the runs to the log, and counts them.
 struct Results {
     log: Log,
@@ -183,6 +191,7 @@ struct Results {
     reaches: Reaches,
     /// How many failures of each kind keep all their files.
     keep: u64,
+    _locks: Vec<Lock>,
 }
 
 impl Results {
@@ -192,8 +201,11 @@ impl Results {
         let place = &args.battery.place;
         let workspace = if place.is_cached { Path::new(".") } else { &place.workspace };
         let mut free = (1_u64..).map(|number| workspace.join(format!("results/stress-{number}")));
-        let folder = args.out.clone().or_else(|| free.find(|folder| !folder.exists()));
+        let folder = args.out.clone().or_else(|| free.find(|folder| claim(folder)));
         let folder = folder.expect("numbers do not end");
+        // A command that will be refused need not wait for that.
+        let is_refused = !args.resume && Log::exists_in(&folder);
+        let locks = if is_refused { Vec::new() } else { Lock::all(&[], Some(&folder))? };
         let mut tally = Tally::default();
         let log = if args.resume && Log::exists_in(&folder) {
             let known = results::read(&folder, |entry| {
@@ -203,7 +215,7 @@ impl Results {
         } else {
             Log::begin(&folder, head.clone())?
         };
-        Ok(Results { log, tally, reaches: Reaches::new(), keep: args.keep })
+        Ok(Results { log, tally, reaches: Reaches::new(), keep: args.keep, _locks: locks })
     }
 
     /// Logs and counts one run. To keep the output of a failure under the virtual clock, it repeats

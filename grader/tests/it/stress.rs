@@ -1,6 +1,7 @@
 //! Stress runs: they count every run once, and count a failure only if it can be repeated.
 
 use std::collections::BTreeSet;
+use std::io::{BufRead, BufReader};
 use std::path::Path;
 use std::process::{Command, Stdio};
 use std::time::Duration;
@@ -341,4 +342,23 @@ fn a_run_that_began_on_a_full_disk_starts_again() {
             assert_eq!(output.code, code, "{text} {flags:?}\n{}", output.err);
         }
     }
+}
+
+#[test]
+fn of_two_commands_in_one_folder_the_second_waits() {
+    let fixture = Fixture::new(&["passes"]);
+    let args = ["--runs", "3", "--out", "night", "--resume"];
+    assert!(!stress(&fixture, &args).err.contains("wait "), "it is alone");
+    let lock = std::fs::File::create(fixture.path("night/.lock")).expect("a file");
+    rustix::fs::flock(&lock, rustix::fs::FlockOperation::LockExclusive).expect("the lock");
+
+    let mut command = fixture.subcommand("stress", &args);
+    let mut second =
+        command.stdout(Stdio::null()).stderr(Stdio::piped()).spawn().expect("it starts");
+    let mut lines =
+        BufReader::new(second.stderr.take().expect("a pipe")).lines().map_while(Result::ok);
+    assert!(lines.any(|line| line.starts_with("wait    for another command")));
+    drop(lock);
+    assert!(lines.any(|line| line == "resumed 3 runs are already done"));
+    assert!(second.wait().expect("its end").success());
 }
