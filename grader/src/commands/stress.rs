@@ -58,13 +58,13 @@ pub(crate) fn stress(args: &StressArgs) -> Result<u8, GradeError> {
         results.log.folder.display()
     );
     let known = results.tally.clone();
-    if 0 < known.run_count() {
-        remark!("resumed {} runs are already done", thousands(known.run_count()));
+    if 0 < known.decided_count() {
+        remark!("resumed {} runs are already done", thousands(known.decided_count()));
     }
 
     let planned = seed_count.map(|count| {
         let seeds = count.saturating_sub(shard.index).div_ceil(shard.count);
-        seeds.saturating_mul(tests.len() as u64).saturating_sub(known.run_count())
+        seeds.saturating_mul(tests.len() as u64).saturating_sub(known.decided_count())
     });
     // Run all tests with one seed before the next seed, so that they have about the same number of
     // runs if the command ends early.
@@ -75,7 +75,7 @@ pub(crate) fn stress(args: &StressArgs) -> Result<u8, GradeError> {
             let seed = args.seed.wrapping_add(number);
             tests.iter().map(move |test| Run { test: test.clone(), clock: args.clock, seed })
         })
-        .filter(|run| !known.contains(&run.test, run.seed))
+        .filter(|run| !known.is_decided(&run.test, run.seed))
         .take_while(|_| until.is_none_or(|until| Instant::now() < until));
 
     let failures_max = if args.until_fail { Some(1) } else { args.max_failures.map(u64::from) };

@@ -21,6 +21,14 @@ pub(crate) struct Group {
 }
 
 impl Group {
+    fn add(&mut self, logged: &LoggedRun) {
+        self.count += 1;
+        *self.tests.entry(logged.test.clone()).or_default() += 1;
+        self.examples.push(logged.clone());
+        self.examples.sort_by_key(|one| (one.kept.is_none(), one.run.seed, one.test.clone()));
+        self.examples.truncate(EXAMPLES_MAX);
+    }
+
     /// The signature of the group's first example.
     fn title(&self) -> String {
         self.examples.first().map(|it| signature(&it.run.failure())).unwrap_or_default()
@@ -32,6 +40,8 @@ impl Group {
 pub(crate) struct Tally {
     tests: BTreeMap<String, BTreeMap<Verdict, SeedSet>>,
     groups: BTreeMap<(Verdict, GroupKey), Group>,
+    /// The latest undecided run of each test and seed. It counts until another run decides that seed.
+    undecided: BTreeMap<(String, u64), LoggedRun>,
 }
 
 /// The number of decided seeds, and the number of those that failed.
@@ -61,13 +71,13 @@ impl Tally {
         let run = &logged.run;
         let is_new = self.of_test(test).entry(run.verdict).or_default().insert(run.seed);
         if is_new && run.verdict != Verdict::Pass {
-            let group =
-                self.groups.entry((run.verdict, GroupKey::new(&run.failure()))).or_default();
-            group.count += 1;
-            *group.tests.entry(test.clone()).or_default() += 1;
-            group.examples.push(logged.clone());
-            group.examples.sort_by_key(|one| (one.kept.is_none(), one.run.seed, one.test.clone()));
-            group.examples.truncate(EXAMPLES_MAX);
+            self.groups
+                .entry((run.verdict, GroupKey::new(&run.failure())))
+                .or_default()
+                .add(logged);
+        }
+        if !run.verdict.counts() {
+            self.undecided.insert((test.clone(), run.seed), logged.clone());
         }
         is_new
     }
@@ -76,9 +86,13 @@ impl Tally {
         self.tests.entry(test.to_owned()).or_default()
     }
 
-    pub(crate) fn contains(&self, test: &str, seed: u64) -> bool {
-        let runs = self.tests.get(test);
-        runs.is_some_and(|runs| runs.values().any(|seeds| seeds.contains(seed)))
+    pub(crate) fn is_decided(&self, test: &str, seed: u64) -> bool {
+        let mut runs = self.tests.get(test).into_iter().flatten();
+        runs.any(|(verdict, seeds)| verdict.counts() && seeds.contains(seed))
+    }
+
+    fn still_undecided(&self) -> impl Iterator<Item = &LoggedRun> {
+        self.undecided.values().filter(|it| !self.is_decided(&it.test, it.run.seed))
     }
 
     /// How many runs with the verdict of `run` are in its group.
@@ -90,10 +104,17 @@ impl Tally {
 
     /// Verdict, title and runs of each group. Failures come before undecided runs, and large
     /// groups before small ones.
-    pub(crate) fn groups(&self) -> Vec<(Verdict, String, &Group)> {
-        let groups = self.groups.iter();
-        let mut groups: Vec<_> =
-            groups.map(|((verdict, _), group)| (*verdict, group.title(), group)).collect();
+    pub(crate) fn groups(&self) -> Vec<(Verdict, String, Group)> {
+        let mut groups = self.groups.clone();
+        groups.retain(|(verdict, _), _| verdict.counts());
+        for logged in self.still_undecided() {
+            let key = (logged.run.verdict, GroupKey::new(&logged.run.failure()));
+            groups.entry(key).or_default().add(logged);
+        }
+        let mut groups: Vec<_> = groups
+            .into_iter()
+            .map(|((verdict, _), group)| (verdict, group.title(), group))
+            .collect();
         groups.sort_by_key(|(verdict, _, group)| (!verdict.is_failure(), u64::MAX - group.count));
         groups
     }
@@ -103,11 +124,18 @@ impl Tally {
     }
 
     pub(crate) fn count(&self, verdict: Verdict) -> u64 {
+        if !verdict.counts() {
+            return self.still_undecided().filter(|it| it.run.verdict == verdict).count() as u64;
+        }
         self.tests.values().filter_map(|runs| runs.get(&verdict)).map(SeedSet::count).sum()
     }
 
     pub(crate) fn run_count(&self) -> u64 {
         Verdict::ALL.into_iter().map(|verdict| self.count(verdict)).sum()
+    }
+
+    pub(crate) fn decided_count(&self) -> u64 {
+        Verdict::ALL.into_iter().filter(|it| it.counts()).map(|verdict| self.count(verdict)).sum()
     }
 
     /// The counts for these tests together. A seed fails if any of the tests fails with it, and it

@@ -362,3 +362,22 @@ fn of_two_commands_in_one_folder_the_second_waits() {
     assert!(lines.any(|line| line == "resumed 3 runs are already done"));
     assert!(second.wait().expect("its end").success());
 }
+
+#[test]
+fn an_inconclusive_run_is_repeated_and_counts_once() {
+    let fixture = Fixture::new(&["is_inconclusive"]);
+    let args = ["--runs", "2", "--out", "night", "--resume"];
+    for _ in 0..2 {
+        assert_eq!(stress(&fixture, &args).total(), "total 2 runs: 0 passed, 2 inconclusive");
+    }
+    // The same runs, of a test that passes once the machine is idle.
+    let log = std::fs::read_to_string(fixture.path("night/runs.jsonl")).expect("the log");
+    let fixture = Fixture::new(&["passes"]);
+    std::fs::create_dir(fixture.path("night")).expect("a folder");
+    std::fs::write(fixture.path("night/runs.jsonl"), log.replace("is_inconclusive", "passes"))
+        .expect("a log");
+    for output in [stress(&fixture, &args), merge(&fixture, &["night"])] {
+        assert_eq!((output.code, output.total()), (0, "total 2 runs: 2 passed".to_owned()));
+        assert!(!output.out.contains("inconclusive"), "{}", output.out);
+    }
+}
