@@ -159,7 +159,12 @@ fn is_long(args: &StressArgs, run_count: Option<u64>) -> bool {
 fn resume(folder: &Path, known: Head, head: &mut Head) -> Result<Log, GradeError> {
     head.earlier.clone_from(&known.earlier);
     if known.framework_version == head.framework_version || known.clock != head.clock {
-        known.check(folder, head, Path::new("this command"))?;
+        let mut checked = known.check(folder, head, Path::new("this command"));
+        if let Err(GradeError::Mixed { instead, .. }) = &mut checked {
+            *instead = "the same command with a new --out; after an edit or with other flags, the \
+                        earlier runs no longer count";
+        }
+        checked?;
         return Log::open_for_append(folder);
     }
     let version = Head { earlier: Vec::new(), ..known }.version();

@@ -268,6 +268,7 @@ fn results_of_another_build_or_clock_are_refused() {
     );
     let output = stress(&fixture, &["--runs", "3", "--out", "other", "--resume"]);
     assert_eq!(output.code, 3, "--resume refuses them too\n{}", output.err);
+    assert!(output.err.contains("the same command with a new --out"), "{}", output.err);
 }
 
 #[test]
