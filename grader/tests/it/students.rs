@@ -154,3 +154,16 @@ fn a_late_batch_with_a_roster_of_its_own_changes_only_its_lines() {
         assert_eq!(totals(&lab), ["ann 10", "bob 10", "cleo 0"]);
     }
 }
+
+#[test]
+fn a_converted_upload_stays_the_same_students() {
+    let lab = Lab::claiming();
+    lab.write("submissions/ann.7z", b"7z\xbc\xaf\x27\x1c\0\x04");
+    grade(&lab, "submissions");
+    lab.assert_found("ann", "not_graded", "bsdtar");
+    lab.write("submissions/ann.7z.tar", zip(&[("raft/src/lib.rs", HONEST)]));
+    for path in ["submissions", "submissions/ann.7z.tar"] {
+        grade(&lab, path);
+        assert_eq!(totals(&lab), ["ann 10"]);
+    }
+}

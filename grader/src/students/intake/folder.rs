@@ -2,7 +2,7 @@
 
 use std::fs::{self, FileType};
 use std::io::Read;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 use super::contents::{Contents, Kind};
 use super::format::without_ending;
@@ -18,7 +18,7 @@ pub(super) fn walk(folder: &Path, names: &str, contents: &mut Contents) -> Resul
         return Err(Refusal::TooDeep { limit: DEPTH_MAX });
     }
     let mut entries = fs::read_dir(folder)?.collect::<Result<Vec<_>, _>>()?;
-    entries.retain(|entry| !is_converted(&entry.path()));
+    entries.retain(|entry| conversion_of(&entry.path()).is_none());
     entries.sort_by_key(fs::DirEntry::file_name);
     for entry in entries {
         let name = format!("{names}{}", readable(entry.file_name().as_encoded_bytes()));
@@ -31,17 +31,15 @@ pub(super) fn walk(folder: &Path, names: &str, contents: &mut Contents) -> Resul
     Ok(())
 }
 
-/// Whether `path` is an archive that the instructor has converted to `PATH.tar`, which then counts
-/// in its place. An older `PATH.tar` comes from an earlier upload.
-pub(super) fn is_converted(path: &Path) -> bool {
-    if without_ending(&path.to_string_lossy()).is_none() {
-        return false;
-    }
+/// The file `PATH.tar`, if the instructor has converted the archive at `path` to it. It is then read
+/// in place of the archive. An older `PATH.tar` comes from an earlier upload.
+pub(super) fn conversion_of(path: &Path) -> Option<PathBuf> {
+    without_ending(&path.to_string_lossy())?;
     let mut converted = path.as_os_str().to_owned();
     converted.push(".tar");
     let time =
         |file: &Path| fs::symlink_metadata(file).ok().filter(|it| it.is_file())?.modified().ok();
-    time(path).zip(time(converted.as_ref())).is_some_and(|(sent, converted)| sent <= converted)
+    (time(path)? <= time(converted.as_ref())?).then(|| converted.into())
 }
 
 pub(super) fn kind(kind: FileType) -> Kind {

@@ -45,16 +45,20 @@ struct Packed {
 }
 
 impl Item {
+    /// A converted archive keeps the name and path of its original, so it stays the same student's.
     pub(crate) fn at(path: PathBuf) -> Self {
+        let original = path.with_extension("");
+        let is_conversion = folder::conversion_of(&original).is_some_and(|it| it == path);
+        let path = if is_conversion { original } else { path };
         let name = readable(path.file_name().unwrap_or_default().as_encoded_bytes());
         Item { name, is_folder: path.is_dir(), path, packed: None }
     }
 
-    /// Everything in `folder`, except for hidden files and converted archives.
+    /// Everything in `folder`, except for hidden files.
     pub(crate) fn all_in(folder: &Path) -> io::Result<Vec<Self>> {
         let paths = fs::read_dir(folder)?.map(|entry| Ok(entry?.path()));
         let mut paths = paths.collect::<io::Result<Vec<_>>>()?;
-        paths.retain(|path| !folder::is_converted(path));
+        paths.retain(|path| Item::at(path.clone()).path == *path);
         paths.sort();
         Ok(paths.into_iter().map(Item::at).filter(|item| is_visible(&item.name)).collect())
     }
@@ -113,6 +117,10 @@ impl Item {
         is_named_so && (OFFICE_FILES.contains(&&*ending) || !self.is_archive())
     }
 
+    fn read_path(&self) -> PathBuf {
+        folder::conversion_of(&self.path).unwrap_or_else(|| self.path.clone())
+    }
+
     fn is_archive(&self) -> bool {
         let mut start = Vec::new();
         let read = self.with_file(|from| Ok(from.take(START_BYTES).read_to_end(&mut start)?));
@@ -129,7 +137,7 @@ impl Item {
                 work(&mut archive.borrow_mut().by_index(*number)?)
             }
             None => match folder::kind(fs::symlink_metadata(&self.path)?.file_type()) {
-                Kind::File => work(&mut File::open(&self.path)?),
+                Kind::File => work(&mut File::open(self.read_path())?),
                 Kind::Link => Err(Refusal::LinkedUpload(self.name.clone())),
                 _ => Err(Refusal::Special(self.name.clone())),
             },
@@ -139,7 +147,7 @@ impl Item {
     /// Adds everything in this folder or archive to `contents`.
     pub(super) fn unfold(&self, contents: &mut Contents) -> Result<(), Refusal> {
         match &self.packed {
-            None => super::walk(&self.path, contents),
+            None => super::walk(&self.read_path(), contents),
             Some(_) if self.is_folder => self.add_as("", contents),
             Some(_) => {
                 let copy =

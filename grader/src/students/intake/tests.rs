@@ -44,10 +44,10 @@ fn an_unread_archive_matters_only_if_a_needed_crate_is_missing() {
 
 #[test]
 #[cfg(unix)]
-fn a_converted_archive_replaces_its_original_until_that_changes() {
+fn a_converted_archive_counts_as_its_original_until_that_changes() {
     let project = project();
     for (time, expected) in
-        [("200001010000", &["a.7z.tar"][..]), ("203701010000", &["a.7z", "a.7z.tar"])]
+        [("200001010000", &["a.7z"][..]), ("203701010000", &["a.7z", "a.7z.tar"])]
     {
         let script = format!("mkdir $to && tar cf $to/a.7z.tar lab && touch -t {time} $to/a.7z");
         let place = make("class", &script, project.path());
