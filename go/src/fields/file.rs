@@ -12,6 +12,8 @@ use crate::build::{FieldKind, Method};
 /// Without `--fields`, this file next to the folder of Raft is used, if it exists.
 pub(crate) const FILE_NAME: &str = "raftlab-fields.toml";
 const FORMAT: u32 = 1;
+/// An error quotes the file, whose lines can have any length.
+const SHOWN_CHARS_MAX: usize = 400;
 
 #[derive(Deserialize)]
 struct File {
@@ -23,6 +25,11 @@ struct File {
 impl Mapping {
     /// Applies a mapping file with this `text`. Each role that the file names is replaced.
     pub(crate) fn correct(&mut self, text: &str, methods: &[Method]) -> Result<(), String> {
+        self.apply(text, methods)
+            .map_err(|why| Vec::from_iter(why.lines().map(shortened)).join("\n"))
+    }
+
+    fn apply(&mut self, text: &str, methods: &[Method]) -> Result<(), String> {
         let file: File = toml::from_str(text).map_err(|error| error.to_string())?;
         if let Some(format) = file.format.filter(|it| *it != FORMAT) {
             return Err(format!("it has format {format}, and this release reads format {FORMAT}"));
@@ -47,6 +54,17 @@ impl Mapping {
         }
         Ok(())
     }
+}
+
+/// Leaves out the middle of a long line. The cause is often at its end.
+fn shortened(line: &str) -> String {
+    let chars = Vec::from_iter(line.chars());
+    if chars.len() <= SHOWN_CHARS_MAX {
+        return line.to_owned();
+    }
+    let front = String::from_iter(&chars[..SHOWN_CHARS_MAX / 2]);
+    let back = String::from_iter(&chars[chars.len() - SHOWN_CHARS_MAX / 2..]);
+    format!("{front}...{back}")
 }
 
 impl MethodMapping {

@@ -57,6 +57,15 @@ fn a_file_of_format_1_opens() {
 }
 
 #[test]
+fn an_error_quotes_only_the_ends_of_a_long_line() {
+    for (depth, is_shortened) in [(100, false), (100_000, true)] {
+        let text = format!("a = {}{}", "[".repeat(depth), "]".repeat(depth));
+        let error = corrected(&text).expect_err("it nests too deep");
+        assert_eq!((error.len() < 2000, error.contains("...")), (true, is_shortened), "{error}");
+    }
+}
+
+#[test]
 fn a_wrong_file_is_refused_with_the_cause() {
     for (text, cause) in [
         ("format = 2", "it has format 2"),
