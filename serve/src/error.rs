@@ -97,11 +97,12 @@ impl Error {
 fn wrong_folder(wrong: &WrongFolder) -> String {
     let server = wrong.server;
     let flags = wrong.flags();
-    let (what, place) = if wrong.is_lost {
-        (format!("the folder of server {server} was declared lost"), " an empty folder and")
+    let what = if wrong.is_lost {
+        format!("the folder of server {server} was declared lost")
     } else {
-        (format!("the other servers know server {server} with another folder"), "")
+        format!("the other servers know server {server} with another folder")
     };
+    let place = if wrong.is_lost { " an empty folder and" } else { "" };
     format!(
         "{what}, so it lacks votes and entries\n\
          run     the same command with the folder that server {server} had last; check --data\n        \

@@ -140,8 +140,8 @@ impl<'a> Changes<'a> {
     /// Whether these cargo settings began as the lab's, which have changed since. The lab's own
     /// versions are recognised by the comment in their first line.
     fn is_outdated(&self, path: &Path) -> bool {
-        let [old, new] = [self.folder, self.new].map(|root| fs::read_to_string(root.join(path)));
-        let (Ok(old), Ok(new)) = (old, new) else { return false };
+        let Ok(old) = fs::read_to_string(self.folder.join(path)) else { return false };
+        let Ok(new) = fs::read_to_string(self.new.join(path)) else { return false };
         old.lines().next() == new.lines().next() && !self.old_record.matches(self.new, path)
     }
 
