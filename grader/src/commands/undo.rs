@@ -14,7 +14,7 @@ use crate::reports::changes::Reasons;
 use crate::reports::class;
 use crate::results::Decisions;
 use crate::results::ledger::history::{self, Revision};
-use crate::results::ledger::{APPLIED, DEADLINES, LINEAGE, Lineage, OFFERS, Transaction};
+use crate::results::ledger::{DEADLINES, LINEAGE, Lineage, OFFERS, Transaction};
 use crate::support::print::{self, remark};
 
 pub(crate) fn undo(args: &UndoArgs) -> Result<u8, GradeError> {
@@ -48,7 +48,7 @@ pub(crate) fn undo(args: &UndoArgs) -> Result<u8, GradeError> {
         let numbers: Vec<String> = records.iter().map(|it| it.number.to_string()).collect();
         let of_all = Some(format!("undo of command {}", numbers.join(", ")));
         let reasons = Reasons { of_all, ..Reasons::default() };
-        let decisions = Some(Decisions::applied_at(&ledger.path(APPLIED))?);
+        let decisions = Some(Decisions::applied_at(|name| ledger.path(name))?);
         let outcome = Outcome { reasons, decisions, ..Outcome::default() };
         let reports = publish::publish(ledger, &before, outcome)?.tell();
         print::out(class::text(&reports));

@@ -26,7 +26,7 @@ pub(crate) fn write_submission(report: &Report, folder: &Path) -> Result<(), Gra
 }
 
 fn facts_beyond_log(report: &Report) -> String {
-    report.decisions_in(ToString::to_string)
+    [report.decisions_in(ToString::to_string), report.decision.comment.clone()].concat()
 }
 
 fn is_outdated(report: &Report, folder: &Path) -> bool {

@@ -8,6 +8,7 @@ use super::{counted, late_penalty_text, number, penalty, tally};
 use crate::results::{Cause, Cost, PartReport, Report, Status, TestReport};
 use crate::run::report::{PictureLink, RunReport};
 use crate::run::verdict::Verdict;
+use crate::support::text::printable;
 
 pub(crate) fn markdown(report: &Report) -> String {
     document::markdown(&blocks(report))
@@ -22,6 +23,11 @@ fn blocks(report: &Report) -> Vec<Block> {
         Block::Heading(1, report.student_name().to_owned()),
         Block::Paragraph(headline(report)),
     ];
+    if !report.decision.comment.is_empty() {
+        blocks.push(Block::Heading(2, "From your instructor".to_owned()));
+        blocks
+            .extend(report.decision.comment.lines().map(|line| Block::Paragraph(printable(line))));
+    }
     // The message of an unmatched student is left out, because it names other students' files.
     if !report.message.is_empty() && report.status != Status::NotMatched {
         blocks.push(Block::Code(report.message.clone()));
@@ -176,6 +182,9 @@ pub(crate) fn summary(report: &Report) -> String {
     let mut text = headline(report);
     if !report.message.is_empty() && report.status != Status::NotMatched {
         let _ = write!(text, "\n\n{}", report.message.trim_end());
+    }
+    for line in report.decision.comment.lines() {
+        let _ = write!(text, "\n* from your instructor: {}", printable(line));
     }
     for cause in report.causes() {
         let _ = write!(text, "\n* {}; it costs {}", cause.title(), penalty(&cause.costs));

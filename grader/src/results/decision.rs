@@ -17,6 +17,9 @@ pub(crate) struct Decision {
     pub(crate) is_dropped: bool,
     /// The reasons, separated by `; `. The reports for students never show them.
     pub(crate) reason: String,
+    /// A message for the student. It decides nothing.
+    #[serde(skip_serializing_if = "String::is_empty")]
+    pub(crate) comment: String,
 }
 
 /// The ways to overrule the grade that the runs and the late policy give.
@@ -86,7 +89,15 @@ impl Decision {
         self.attempt = later.attempt.clone().or(self.attempt);
         self.days_late = later.days_late.or(self.days_late);
         self.is_dropped |= later.is_dropped;
+        self.add_comment(&later.comment);
         self.with_reason(&later.reason)
+    }
+
+    pub(super) fn add_comment(&mut self, comment: &str) {
+        if !self.comment.is_empty() && !comment.is_empty() {
+            self.comment.push('\n');
+        }
+        self.comment.push_str(comment);
     }
 
     pub(crate) fn has_reason(&self, reason: &str) -> bool {

@@ -18,6 +18,7 @@ impl Report {
     /// Returns the report with `decision` applied on top of its earlier decision.
     pub(crate) fn decided(mut self, decision: &Decision) -> Self {
         if decision.is_empty() {
+            self.decision.add_comment(&decision.comment);
             return self;
         }
         self.decision = self.decision.and(decision);

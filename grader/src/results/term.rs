@@ -116,6 +116,9 @@ impl Report {
     fn add_deadline(&mut self, report: Report) {
         let deadline = &report.deadline;
         self.decision.is_dropped |= report.decision.is_dropped;
+        if !report.decision.comment.is_empty() {
+            self.decision.add_comment(&format!("{deadline}: {}", report.decision.comment));
+        }
         if report.parts.is_empty() && !report.decision.is_excused() {
             if let Some(grade) = report.points_final.map(number) {
                 self.remarks.push(format!(

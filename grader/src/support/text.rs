@@ -52,6 +52,14 @@ pub(crate) fn is_invisible(symbol: char) -> bool {
     matches!(symbol, '\u{200b}'..='\u{200f}' | '\u{2028}'..='\u{202e}' | '\u{2060}'..='\u{206f}' | '\u{feff}')
 }
 
+/// `text` without the characters that control a terminal or the direction of writing. A line break
+/// or a tab becomes a blank.
+pub(crate) fn printable(text: &str) -> String {
+    let is_override = |symbol| matches!(symbol, '\u{202a}'..='\u{202e}' | '\u{2066}'..='\u{2069}');
+    let text = text.replace(['\n', '\t'], " ");
+    text.replace(|symbol: char| symbol.is_control() || is_override(symbol), "")
+}
+
 /// Only the letters and digits of a name, folded.
 pub(crate) fn letters(name: &str) -> String {
     folded(name).chars().filter(|symbol| is_of_word(*symbol)).collect()

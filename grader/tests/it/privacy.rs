@@ -2,7 +2,7 @@
 
 use std::process::Command;
 
-use crate::canvas_class::{Class, FLAGS};
+use crate::canvas_class::{Class, FLAGS, export};
 use crate::common::zip;
 use crate::release_files::Release;
 use crate::small_lab::Lab;
@@ -71,4 +71,35 @@ fn the_next_command_removes_private_facts_from_the_reports_of_0_9_0() {
     assert!(logs.iter().all(|file| file.ends_with("runs.jsonl")), "{logs:?}");
     let scores = lab.read("scores.csv");
     assert!(scores.contains("missed the demo") && scores.contains("100 % of raft"), "{scores}");
+}
+
+#[test]
+fn only_its_student_reads_a_comment() {
+    let class = Class::new();
+    class.lab.write("export.csv", export("Lab 2A (1),team", [",t", ",t", ",", ","]));
+    class.grade("download 2A --roster export.csv");
+    class.decide("results", "student,comment\nada_4101,<b>See me</b>\n");
+    assert_eq!(
+        leaks(&class.lab, "results", "See me").iter().filter(|it| !it.starts_with("ada")).count(),
+        0
+    );
+    assert!(class.lab.read("ada_4101/report.html").contains("&lt;b&gt;See me"));
+    assert!(!class.lab.read("ada_4101/report.md").contains("has decided"));
+    class.grade("download");
+    assert!(class.lab.read("ada_4101/report.md").contains("See me"), "a regrade keeps it");
+    assert_eq!(class.decide("results", "student,comment\nnobody,hello\n").code, 3);
+}
+
+#[test]
+fn a_private_column_comment_of_an_earlier_release_stays_private() {
+    let lab = Lab::claiming();
+    Release::unpack("0.9.0").copy("grading", &lab.folder.path().join("results"));
+    for file in ["results/decisions.csv", "results/.decisions.csv"] {
+        lab.write(file, "student,adjustment,comment\naquill,-1.5,probably cheats\n");
+    }
+    for command in ["decide", "decide", "undo"] {
+        assert_eq!(lab.run(&[command, "results"]).code, 0);
+        assert_eq!(leaks(&lab, "results", "cheats"), [""; 0]);
+        assert_eq!(lab.columns("results/decisions.csv", &["private_comment"]), ["probably cheats"]);
+    }
 }

@@ -63,8 +63,8 @@ impl Differences {
             let open = latest(sources, Part::Decision(subject));
             let Some(chosen) = open.first() else { continue };
             let decision = |source: &Source| source.decisions.about(subject);
-            let differs =
-                |other: &&Source| decision(other).to_string() != decision(chosen).to_string();
+            let effect = |source: &Source| (decision(source).to_string(), decision(source).comment);
+            let differs = |other: &&Source| effect(other) != effect(chosen);
             let has = |source: &Source| {
                 format!("in {} is {}", source.shown(), decision(source).explained())
             };

@@ -13,8 +13,8 @@ use crate::commands::publish::{self, edits::edits_in};
 use crate::error::GradeError;
 use crate::reports::{class, files, mixed};
 use crate::results::ledger::{
-    APPLIED, COLUMN, DEADLINES, DECISIONS, EXPORTS, Exports, LINEAGE, Lock, OFFERS, OVERWRITTEN,
-    ROSTER, SCALE, Transaction,
+    COLUMN, DEADLINES, DECISIONS, EXPORTS, Exports, LINEAGE, Lock, OFFERS, OVERWRITTEN, ROSTER,
+    SCALE, Transaction,
 };
 use crate::results::{self, Decisions, Report};
 use crate::students::roster::Roster;
@@ -194,7 +194,9 @@ fn merge_term(
             .records()?
             .iter()
             .try_for_each(|(name, bytes)| write_bytes(bytes, &to.join(name)))?;
-        write_bytes(&shares.decisions.bytes(false), &to.join(APPLIED))?;
+        for (name, bytes) in shares.decisions.records(false) {
+            write_bytes(&bytes, &to.join(name))?;
+        }
         files::write_deadline(&shares.reports(), &to)?;
     }
     let order: String =

@@ -22,9 +22,7 @@ use crate::lab::installed;
 use crate::reports::changes;
 use crate::reports::files;
 use crate::reports::gradebook::{self};
-use crate::results::ledger::{
-    APPLIED, Books, COLUMN, DEADLINES, DECISIONS, ROSTER, Transaction, history,
-};
+use crate::results::ledger::{Books, COLUMN, DEADLINES, DECISIONS, ROSTER, Transaction, history};
 use crate::results::{Decisions, Report};
 use crate::students::roster::Roster;
 use crate::support::print::remark;
@@ -99,8 +97,9 @@ pub(crate) fn publish(
     notes.extend(listing::doubts(before, &reports));
     notes.extend(listing::unequal_teams(&reports));
     notes.extend(edits::stray_decisions(&folder));
-    for name in [DECISIONS, APPLIED] {
-        ledger.write(name, &decisions.bytes(term.is_some()))?;
+    ledger.write(DECISIONS, &decisions.bytes(term.is_some()))?;
+    for (name, bytes) in decisions.records(term.is_some()) {
+        ledger.write(name, &bytes)?;
     }
     notes.extend(files::write_tables(ledger, &reports)?);
 

@@ -8,8 +8,17 @@ use crate::students::lms::{Lateness, Style};
 use crate::students::roster::{self, LineError, Table, encode};
 use crate::support::text::{decimal, folded, letters, without_formula};
 
-const HEADINGS: [&str; 8] =
-    ["student", "points", "adjustment", "excused", "attempt", "days_late", "dropped", "reason"];
+const HEADINGS: [&str; 9] = [
+    "student",
+    "points",
+    "adjustment",
+    "excused",
+    "attempt",
+    "days_late",
+    "dropped",
+    "reason",
+    "comment",
+];
 /// Only the table of a term needs this column.
 const DEADLINE: &str = "deadline";
 
@@ -108,6 +117,7 @@ fn row(table: &Table, row: &roster::Row) -> Result<Row, String> {
         days_late: days.and_then(|days| Lateness::of_days(days)?.days()),
         is_dropped: cells.is_ticked("dropped")?,
         reason: cells.text("reason").to_owned(),
+        comment: cells.text("comment").to_owned(),
     };
     let [student, deadline] = ["student", DEADLINE].map(|it| cells.text(it).to_owned());
     Ok(Row {
@@ -188,7 +198,7 @@ pub(super) fn write(rows: &[Row], is_term: bool) -> Vec<u8> {
 }
 
 fn cell(row: &Row, heading: &str) -> String {
-    let Decision { grade, attempt, days_late, is_dropped, reason } = &row.decision;
+    let Decision { grade, attempt, days_late, is_dropped, reason, comment } = &row.decision;
     match (heading, grade) {
         ("student", _) => row.student.clone(),
         ("points", Some(Ruling::Points(points)))
@@ -198,6 +208,7 @@ fn cell(row: &Row, heading: &str) -> String {
         ("days_late", _) => days_late.map(|days| days.to_string()).unwrap_or_default(),
         ("dropped", _) if *is_dropped => "yes".to_owned(),
         ("reason", _) => reason.clone(),
+        ("comment", _) => comment.clone(),
         (DEADLINE, _) => row.deadline.clone(),
         _ => row.others.get(heading).cloned().unwrap_or_default(),
     }

@@ -10,10 +10,12 @@ use super::file::{self, Row};
 use super::names::Names;
 use crate::error::{GradeError, Indented};
 use crate::results::decision::{Decision, Ruling, Subject};
-use crate::results::ledger::{APPLIED, DECISIONS};
+use crate::results::ledger::{APPLIED, COMMENTS, DECISIONS};
 use crate::results::report::Report;
 use crate::students::intake::shown;
 use crate::students::roster::LineError;
+
+const PRIVATE_COMMENT: &str = "private_comment";
 
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Decisions {
@@ -21,18 +23,47 @@ pub(crate) struct Decisions {
     rows: Vec<Row>,
     /// The file as the instructor saved it. `None` once the grader has changed a row.
     bytes: Option<Vec<u8>>,
+    /// Whether the file's column `comment` is one that the instructor had added for private use.
+    has_private_comments: bool,
 }
 
 impl Decisions {
     /// Reads the decisions that the last command applied, which the folder's tables show.
     pub(crate) fn applied(folder: &Path) -> Result<Self, GradeError> {
-        Decisions::applied_at(&folder.join(APPLIED))
+        Decisions::applied_at(|name| folder.join(name))
     }
 
-    pub(crate) fn applied_at(path: &Path) -> Result<Self, GradeError> {
-        let mut applied = Decisions::read(path)?;
+    /// Like [`Decisions::applied`], with the path of each of the folder's files.
+    pub(crate) fn applied_at(path: impl Fn(&str) -> PathBuf) -> Result<Self, GradeError> {
+        let mut applied = Decisions::read(&path(APPLIED))?;
         applied.rows.iter_mut().for_each(|row| row.is_applied = true);
+        if applied.has_comments() && !path(COMMENTS).exists() {
+            applied.hide_comments();
+        }
         Ok(applied)
+    }
+
+    fn has_comments(&self) -> bool {
+        self.rows.iter().any(|row| !row.decision.comment.is_empty())
+    }
+
+    /// Renames the column `comment`, which up to release 0.9.0 no student could read.
+    fn hide_comments(&mut self) {
+        for row in self.rows.iter_mut().filter(|row| !row.decision.comment.is_empty()) {
+            row.others
+                .insert(PRIVATE_COMMENT.to_owned(), std::mem::take(&mut row.decision.comment));
+        }
+        self.has_private_comments = true;
+        self.bytes = None;
+    }
+
+    /// The name and the content of each file that records these decisions as applied.
+    pub(crate) fn records(&self, is_term: bool) -> Vec<(&'static str, Vec<u8>)> {
+        let mut records = vec![(APPLIED, self.bytes(is_term))];
+        if self.has_comments() {
+            records.push((COMMENTS, b"for students\n".to_vec()));
+        }
+        records
     }
 
     /// Reads the decisions with the instructor's edits since the last command. If `decisions.csv`
@@ -44,7 +75,10 @@ impl Decisions {
             return Ok(applied);
         }
         let mut edited = Decisions::read(&path)?;
-        if edited.bytes == applied.bytes {
+        let is_renamed = edited.rows.iter().any(|row| row.others.contains_key(PRIVATE_COMMENT));
+        if applied.has_private_comments && !is_renamed {
+            edited.hide_comments();
+        } else if edited.bytes == applied.bytes {
             return Ok(Decisions { path, ..applied });
         }
         for row in &mut edited.rows {
@@ -143,7 +177,13 @@ impl Decisions {
     pub(crate) fn check(&self, is_term: bool) -> Result<Vec<String>, GradeError> {
         let mut notes = Vec::new();
         let mut seen = BTreeMap::<Subject, Vec<&Row>>::new();
-        for row in self.rows.iter().filter(|row| !row.decision.is_empty()) {
+        if self.has_private_comments {
+            notes.push(format!(
+                "students read the column `comment` of {DECISIONS}, so yours is now `{PRIVATE_COMMENT}`"
+            ));
+        }
+        let has_effect = |row: &&Row| !row.decision.is_empty() || !row.decision.comment.is_empty();
+        for row in self.rows.iter().filter(has_effect) {
             let student = shown(&row.student);
             let decision = &row.decision;
             let earlier = seen.entry(subject(row)).or_default();

@@ -54,6 +54,8 @@ pub(crate) const DEADLINES: &str = "deadlines";
 /// The instructor's table, and its content at the end of the last command.
 pub(crate) const DECISIONS: &str = "decisions.csv";
 pub(crate) const APPLIED: &str = ".decisions.csv";
+/// A file whose presence says that the column `comment` of [`APPLIED`] is for the students.
+pub(crate) const COMMENTS: &str = ".comments";
 /// Copies of the tables as the grader has written them.
 pub(crate) const WRITTEN: &str = ".written";
 pub(crate) const LINEAGE: &str = ".lineage.json";
