@@ -11,7 +11,8 @@ const find = (id) => document.getElementById(id);
 const counted = (count, thing) => `${count} ${thing}${count === 1 ? "" : "s"}`;
 const number = (points) => String(Math.round(points * 100) / 100);
 
-const { parts, roster, points_max: pointsMax, submissions, rules, notes } = JSON.parse(find("class").textContent);
+const { assignment, parts, roster, points_max: pointsMax, submissions, rules, notes } = JSON.parse(find("class").textContent);
+find("assignment").textContent = assignment;
 const tests = parts.flatMap((part) => part.tests.map((test) => `${part.part}::${test}`));
 
 /// The share of passed runs, or null if no run counts.

@@ -5,8 +5,8 @@ use std::collections::BTreeMap;
 use serde_json::{Value, json};
 
 use super::{
-    class_maximum, counts_in_average, late_penalty_text, mixed, points_in_average, roster_columns,
-    similarity,
+    assignment, class_maximum, counts_in_average, late_penalty_text, mixed, points_in_average,
+    roster_columns, similarity,
 };
 use crate::results::{Passes, Report};
 use crate::run::report::RunReport;
@@ -61,6 +61,7 @@ fn class(reports: &[Report]) -> Value {
     let parts =
         parts.map(|(part, (title, tests))| json!({ "part": part, "title": title, "tests": tests }));
     json!({
+        "assignment": assignment(reports),
         "parts": parts.collect::<Vec<_>>(),
         "roster": headings.collect::<Vec<_>>(),
         "points_max": columns.points_max,

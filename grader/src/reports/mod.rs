@@ -50,6 +50,15 @@ pub(crate) fn part_names<'a>(reports: impl IntoIterator<Item = &'a Report>) -> B
     reports.into_iter().flat_map(|report| &report.parts).map(|part| part.part.as_str()).collect()
 }
 
+/// The course and the parts that these reports are about: `Distributed Systems: 2A 2B`.
+fn assignment(reports: &[Report]) -> String {
+    let parts = Vec::from_iter(part_names(reports)).join(" ");
+    match reports.iter().find_map(|report| report.course.as_ref()) {
+        Some(course) => format!("{course}: {parts}"),
+        None => format!("Raft lab: {parts}"),
+    }
+}
+
 /// The reports without those of dropped students.
 pub(crate) fn enrolled(reports: &[Report]) -> Cow<'_, [Report]> {
     if reports.iter().any(|report| report.decision.is_dropped) {

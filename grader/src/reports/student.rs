@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write;
 
 use super::document::{self, Block, Link};
-use super::{counted, late_penalty_text, number, penalty, tally};
+use super::{assignment, counted, late_penalty_text, number, penalty, tally};
 use crate::results::{Cause, Cost, PartReport, Report, Status, TestReport};
 use crate::run::report::{PictureLink, RunReport};
 use crate::run::verdict::Verdict;
@@ -21,6 +21,7 @@ pub(crate) fn page(report: &Report) -> String {
 fn blocks(report: &Report) -> Vec<Block> {
     let mut blocks = vec![
         Block::Heading(1, report.student_name().to_owned()),
+        Block::Paragraph(assignment(std::slice::from_ref(report))),
         Block::Paragraph(headline(report)),
     ];
     if !report.decision.comment.is_empty() {

@@ -22,7 +22,7 @@ use crate::run::verdict::Verdict;
 use crate::sandbox::{Level, Sandbox};
 use crate::students::roster::Cell;
 use crate::students::student::Student;
-use crate::support::text::number;
+use crate::support::text::{number, printable};
 
 const FORMAT: u32 = 1;
 const INCOMPLETE: &str = "incomplete: some runs are missing, so these points can still change";
@@ -39,6 +39,8 @@ pub(crate) struct Report {
     /// Empty if it is not known.
     #[serde(default)]
     pub(crate) framework_hash: String,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(crate) course: Option<String>,
     pub(crate) submission: String,
     pub(crate) status: Status,
     pub(crate) message: String,
@@ -164,6 +166,7 @@ impl Report {
         Report {
             format: FORMAT,
             framework_version: version::VERSION.to_owned(),
+            course: grading.file.course.as_deref().map(printable),
             submission: submission.to_owned(),
             sandbox: sandbox.level,
             cgroups: sandbox.cgroups().to_owned(),

@@ -39,3 +39,12 @@ fn a_folder_keeps_its_points_until_a_flag_names_others() {
     class.grade("download --grading lab/tests/grading.toml");
     assert_eq!(class.finals("results"), ["20", "0", "20"]);
 }
+
+#[test]
+fn reports_name_the_course_and_the_parts() {
+    let class = Class::new();
+    class.lab.write("own.toml", format!("course = \"<DS> 2027\"\n{}", points(10)));
+    class.grade("download 2A --grading own.toml");
+    assert!(class.lab.read("ada_4101/report.html").contains("&lt;DS&gt; 2027: 2A"));
+    assert!(class.lab.read("class.html").contains("2027: 2A"));
+}

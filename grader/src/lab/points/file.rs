@@ -32,6 +32,8 @@ pub(crate) struct Grading {
 #[derive(Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct File {
+    /// The name of the course, for the reports.
+    pub(crate) course: Option<String>,
     /// The folder of the hidden tests, relative to the folder of this file.
     hidden: Option<PathBuf>,
     /// Whether a failure under the virtual clock cancels the runs under the real one.
