@@ -1,8 +1,10 @@
 //! The outcome that a command hands over to `publish`.
 
 use std::collections::BTreeSet;
+use std::path::PathBuf;
 
 use crate::reports::changes::Reasons;
+use crate::reports::closing::Todo;
 use crate::results::{Decisions, Report, Subject};
 
 /// The changes that a command has made, and the flags that affect how `publish` records it.
@@ -11,6 +13,9 @@ pub(crate) struct Outcome {
     /// The reports that the command has in memory, so that `publish` need not read their logs.
     pub(crate) fresh: Vec<Report>,
     pub(crate) reasons: Reasons,
+    /// The download of the class, if the command names it.
+    pub(crate) download: Option<PathBuf>,
+    pub(crate) todos: Vec<Todo>,
     /// The fingerprint of the roster, if it comes from the command line or the download.
     pub(crate) export: Option<String>,
     /// The students that the command names. `None` for the whole class.

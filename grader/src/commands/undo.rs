@@ -50,8 +50,9 @@ pub(crate) fn undo(args: &UndoArgs) -> Result<u8, GradeError> {
         let reasons = Reasons { of_all, ..Reasons::default() };
         let decisions = Some(Decisions::applied_at(|name| ledger.path(name))?);
         let outcome = Outcome { reasons, decisions, ..Outcome::default() };
-        let reports = publish::publish(ledger, &before, outcome)?.tell();
-        print::out(class::text(&reports));
+        let published = publish::publish(ledger, &before, outcome)?;
+        print::out(class::text(&published.reports));
+        published.tell();
         Ok(exit_code::ALL_PASSED)
     })
 }

@@ -45,15 +45,6 @@ pub(super) fn caveats(target: Target<'_>, reports: &[Report]) -> Vec<String> {
             "gets {instead} for {name}, and not {points}: {platform} skips a grade above the maximum"
         ));
     }
-    let has_zero = |report: &&Report| target.grade(report).as_deref() == Some("0");
-    let zeros = Vec::from_iter(reports.iter().filter(has_zero).map(|it| it.submission.as_str()));
-    if target.arithmetic().may_skip_zero && !zeros.is_empty() {
-        caveats.push(format!(
-            "gets 0 for {}; some versions of {} skip a 0, so check these cells after the import",
-            zeros.join(", "),
-            target.lms.platform().name()
-        ));
-    }
     let parts = part_names(reports);
     let named = parts_in(column);
     if !named.is_empty() && !named.iter().any(|part| parts.contains(part.as_str())) {

@@ -92,10 +92,6 @@ pub(crate) fn text(all: &[Report]) -> String {
             let message = report.message.replace('\n', "\n        ");
             text.push_str(&format!("note    {name}: {}: {message}\n", report.status.name()));
         }
-        if 0.0 < report.score.points_undecided {
-            let points = number(report.score.points_undecided);
-            text.push_str(&format!("note    {name}: {points} points are undecided; look at it\n"));
-        }
         if let Some(late) = late_penalty_text(report) {
             text.push_str(&format!("note    {name}: {late}\n"));
         }

@@ -6,6 +6,7 @@ use std::{fs, io};
 
 use zip::CompressionMethod;
 
+use super::closing::Closing;
 use super::{counted, student};
 use crate::error::GradeError;
 use crate::results::ledger::Transaction;
@@ -19,44 +20,46 @@ use crate::support::print::some_of;
 
 const ARCHIVE: &str = "feedback.zip";
 
-/// Stages `feedback.zip`, if the learning platform takes one. Returns the lines to print after the
-/// commit.
+/// Stages `feedback.zip`, if the learning platform takes one.
 pub(crate) fn write(
     ledger: &mut Transaction,
     roster: Option<&Roster>,
     reports: &[Report],
-) -> Result<Vec<String>, GradeError> {
+    closing: &mut Closing,
+) -> Result<(), GradeError> {
     ledger.remove(ARCHIVE)?;
     let mut platforms = reports.iter().filter_map(Report::upload).map(|upload| upload.lms);
     let Some((lms, action)) =
         platforms.find_map(|lms| Some((lms, lms.platform().feedback_action()?)))
     else {
-        return Ok(Vec::new());
+        return Ok(());
     };
     let path = ledger.folder().join(ARCHIVE);
-    let (addressed, left_out) = address(lms, roster, reports);
+    let (addressed, mut left_out) = address(lms, roster, reports);
     let platform = lms.platform().name();
-    let mut lines = Vec::new();
     if !addressed.is_empty() {
         let files: io::Result<Vec<File>> =
             addressed.iter().map(|it| it.pack(&ledger.path(&it.report.submission))).collect();
         let bytes = files.and_then(|files| pack::zip(&files, CompressionMethod::Stored));
         ledger.write(ARCHIVE, &bytes.map_err(GradeError::not_written(&path))?)?;
         let count = counted(addressed.len(), "report");
-        lines.push(if path.exists() {
+        closing.lines.push(if path.exists() {
             format!("note    {} is up to date, with {count}", path.display())
         } else {
             format!("upload  {}: {count}, with \"{action}\" in {platform}", path.display())
         });
     }
+    let with_comment =
+        addressed.iter().filter(|it| it.file.is_shared && !it.report.decision.comment.is_empty());
+    left_out.extend(with_comment.map(|it| &it.report.submission));
+    left_out.retain(|name| ledger.changes(&format!("{name}/report.html")));
     if !left_out.is_empty() {
-        lines.push(format!(
-            "note    send report.html to {} yourself: no file in {ARCHIVE} would be sure to reach them \
-             (docs/submissions.md#return-the-reports)",
-            some_of(&left_out)
-        ));
+        closing.todo(
+            format!("no file in {ARCHIVE} is sure to reach only {}", some_of(&left_out)),
+            format!("send {} yourself", closing.commands.file("NAME/report.html")),
+        );
     }
-    Ok(lines)
+    Ok(())
 }
 
 struct Feedback<'a> {

@@ -6,9 +6,7 @@ use std::path::Path;
 use lab_picture::Picture;
 use serde::Serialize;
 
-use super::{
-    autolab, class, class_page, classroom50, csv, enrolled, gradescope, junit, mixed, student,
-};
+use super::{autolab, class, class_page, classroom50, csv, enrolled, gradescope, junit, student};
 use crate::error::GradeError;
 use crate::results::ledger::Transaction;
 use crate::results::{self, Report};
@@ -85,7 +83,7 @@ pub(crate) fn refresh(ledger: &mut Transaction, reports: &[Report]) -> Result<()
     Ok(())
 }
 
-/// Writes the tables of a deadline or of a term. Returns warnings about them for the instructor.
+/// Writes the tables of a deadline or of a term. Returns notes about them for the instructor.
 pub(crate) fn write_tables(
     ledger: &mut Transaction,
     reports: &[Report],
@@ -97,7 +95,7 @@ pub(crate) fn write_tables(
             ledger.write(name, text.as_bytes())?;
         }
     }
-    Ok(mixed::sentences(reports).into_iter().chain(csv::renamed_columns(reports)).collect())
+    Ok(csv::renamed_columns(reports))
 }
 
 /// Writes the tables and the outdated reports for the copy of a deadline in a term.

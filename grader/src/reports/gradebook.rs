@@ -7,6 +7,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::caveats::caveats;
+use super::closing::Closing;
 use super::counted;
 use super::target::{Target, can_get_automatic_zero};
 use crate::error::GradeError;
@@ -36,17 +37,14 @@ pub(crate) struct Gradebook<'a> {
     /// The export that supplies the rows of the files.
     pub(crate) roster: &'a Roster,
     pub(crate) sheets: Vec<Sheet<'a>>,
-    /// The students whom the command names. Their corrections are written again, unless an export
-    /// has shown them.
+    /// The students whom the command names. It says which of their cells the import changes.
     pub(crate) named: &'a BTreeSet<String>,
+    /// The students' reports before this command.
+    pub(crate) before: &'a [Report],
 }
 
 /// The cells that an import may set in one column, by the students' IDs.
-#[derive(Default)]
-struct Filled {
-    cells: BTreeMap<String, String>,
-    corrected: BTreeSet<String>,
-}
+type Filled = BTreeMap<String, String>;
 
 /// Removes the gradebook files, so that an old one is not mistaken for that of the new results.
 pub(crate) fn remove(ledger: &mut Transaction) -> Result<(), GradeError> {
@@ -98,80 +96,64 @@ fn id_of(member: &Member) -> &str {
 }
 
 impl Gradebook<'_> {
-    /// Stages the gradebook files, and records their offers. Returns the lines to print after the
-    /// commit.
+    /// Stages the gradebook files, and records their offers.
     pub(crate) fn write(
         &self,
         ledger: &mut Transaction,
         books: &mut Books,
-    ) -> Result<Vec<String>, GradeError> {
-        let Some(form) = &self.roster.layout.import else { return Ok(Vec::new()) };
-        let mut lines = Vec::new();
+        closing: &mut Closing,
+    ) -> Result<(), GradeError> {
+        let Some(form) = &self.roster.layout.import else { return Ok(()) };
         let filled: Vec<Filled> =
-            self.sheets.iter().map(|it| self.fill(it, form, books, &mut lines)).collect();
-        let all = self.rows(&filled, books, &mut lines);
-        // A command without corrections keeps the previous ones, which may not be imported yet.
-        let corrected: BTreeSet<String> = filled.into_iter().flat_map(|it| it.corrected).collect();
-        let is_correction = !corrected.is_empty();
-        if is_correction {
-            books.offers.corrected = corrected;
-        }
-
+            self.sheets.iter().map(|it| self.fill(it, form, books, closing)).collect();
+        let all = self.rows(&filled, books, closing);
         let columns: Vec<&GradeColumn> =
             self.sheets.iter().map(|sheet| sheet.target.column).collect();
+        // The grader cannot see an import, so a correction stays until an export shows it.
         let is_open = |member: &Member| {
             columns.iter().any(|it| books.offers.is_correction(&it.key, id_of(member)))
         };
-        let open = all.iter().filter(|(member, _)| is_open(member)).cloned();
-        let (changed, earlier): (Vec<_>, Vec<_>) =
-            open.partition(|(member, _)| books.offers.corrected.contains(id_of(member)));
+        let changed = Vec::from_iter(all.iter().filter(|(member, _)| is_open(member)).cloned());
         let mut write = |name: &str, rows: &[Row<'_>]| {
             let (ending, bytes) = self.roster.import_file(form, &columns, rows);
             let name = format!("{name}.{ending}");
-            ledger.write(&name, &bytes).map(|()| ledger.folder().join(name).display().to_string())
+            ledger.write(&name, &bytes).map(|()| closing.commands.file(&name))
         };
         let path = write(ALL, &all)?;
+        let changes = if changed.is_empty() { None } else { Some(write(CHANGES, &changed)?) };
+
         // For a term, the gradebook of a deadline may have been imported and edited since.
         let mut earlier_offers = books.other_offers.iter().chain([&books.earlier_offers]);
         let is_first =
             !earlier_offers.any(|offers| columns.iter().any(|it| offers.has_column(&it.key)));
-        if is_first || books.is_export_new {
-            let headings: Vec<String> =
-                columns.iter().map(|it| format!("`{}`", it.shown())).collect();
-            let count = counted(all.len(), "student");
-            lines
-                .push(format!("import  {path}: {count}, in the column {}", headings.join(" and ")));
-        } else {
-            lines.push(format!("note    {path} has the whole class, and is the file for a first import. It overwrites grades edited on the learning platform; if there are any, name a new export with --roster first"));
-        }
+        let headings = Vec::from_iter(columns.iter().map(|it| format!("`{}`", it.shown())));
+        let count = counted(all.len(), "student");
+        let whole = format!("{path}: {count}, in the column {}", headings.join(" and "));
+        closing.import = match changes {
+            _ if all.is_empty() => None,
+            _ if is_first || books.is_export_new => Some(whole),
+            Some(changes) => Some(format!(
+                "{changes}: the corrections for {}. If you have imported nothing yet, take {path}",
+                labels(&changed)
+            )),
+            None => Some(format!(
+                "{whole}, unless you have already. It would replace later edits there"
+            )),
+        };
         if !changed.is_empty() {
-            let path = write(CHANGES, &changed)?;
-            if is_correction {
-                lines.push(format!(
-                    "import  {path}: only the corrections, for {}",
-                    labels(&changed)
-                ));
-                lines.extend(form.advice.map(|advice| format!("note    {advice}")));
-            }
+            form.advice.into_iter().for_each(|advice| closing.note(advice));
         }
-        if is_correction && !earlier.is_empty() {
-            lines.push(format!(
-                "note    it lacks the earlier corrections for {}; if you have not imported them, \
-                 grade the class with a new export",
-                labels(&earlier)
-            ));
-        }
-        Ok(lines)
+        Ok(())
     }
 
     /// The rows of the gradebook. Importing an empty cell would erase a grade. So a student without
     /// any points gets no row, and a cell without points repeats the value in the export.
-    fn rows(&self, filled: &[Filled], books: &Books, lines: &mut Vec<String>) -> Vec<Row<'_>> {
+    fn rows(&self, filled: &[Filled], books: &Books, closing: &mut Closing) -> Vec<Row<'_>> {
         let mut rows = Vec::new();
         let mut with_gaps = Vec::new();
         for member in &self.roster.members {
             let id = id_of(member);
-            match filled.iter().filter(|it| it.cells.contains_key(id)).count() {
+            match filled.iter().filter(|it| it.contains_key(id)).count() {
                 0 => continue,
                 count if count < filled.len() => with_gaps.push(&member.label),
                 _ => {}
@@ -184,31 +166,29 @@ impl Gradebook<'_> {
                     }
                     _ => self.roster.cell(member, key).unwrap_or_default(),
                 };
-                filled
-                    .cells
-                    .get(id)
-                    .cloned()
-                    .unwrap_or_else(|| without_formula(&plain_number(exported)))
+                filled.get(id).cloned().unwrap_or_else(|| without_formula(&plain_number(exported)))
             };
             rows.push((member, self.sheets.iter().zip(filled).map(cell).collect()));
         }
-        if !with_gaps.is_empty() {
-            lines.push(format!(
-                "note    the cells without points of {} repeat the export; name a current one with \
-                 --roster, or import the gradebook of each deadline",
-                some_of(&with_gaps)
-            ));
+        if !with_gaps.is_empty() && !books.is_export_new {
+            closing.todo(
+                format!(
+                    "the cells without points of {} repeat an earlier export",
+                    some_of(&with_gaps)
+                ),
+                format!("{} --roster FILE, with a current export", closing.commands.merge()),
+            );
         }
         rows
     }
 
-    /// Computes the cells of one column, records them as offers, and adds notes to `lines`.
+    /// Computes the cells of one column, and records them as offers.
     fn fill(
         &self,
         sheet: &Sheet<'_>,
         form: &ImportForm,
         books: &mut Books,
-        lines: &mut Vec<String>,
+        closing: &mut Closing,
     ) -> Filled {
         let key = sheet.target.column.key.as_str();
         let heading = sheet.target.column.shown();
@@ -216,6 +196,7 @@ impl Gradebook<'_> {
             sheet.reports.iter().filter_map(|it| Some((it.id()?.as_str(), it))).collect();
         let mut filled = Filled::default();
         let mut left = Vec::new();
+        let mut zeros = Vec::new();
         for member in &self.roster.members {
             let id = id_of(member);
             let name = &member.label;
@@ -225,22 +206,33 @@ impl Gradebook<'_> {
                 if reports.get(id).is_some_and(|it| it.status.is_absent()) {
                     books.offers.add_missing(key, id);
                 }
+                let had_grade = || {
+                    self.before
+                        .iter()
+                        .any(|it| it.id() == member.id.as_ref() && it.grade().is_some())
+                };
                 match books.offers.latest(key, id) {
                     _ if reports.get(id).is_some_and(|it| it.decision.is_dropped) => {}
-                    Some(earlier) => lines.push(format!(
-                        "note    {name} had {earlier} in an earlier gradebook, and has no points now; \
-                         if you have imported it, clear that cell by hand"
-                    )),
-                    None => left.push(name),
+                    Some(earlier) if had_grade() => closing.todo(
+                        format!(
+                            "{name} had {earlier} in an earlier gradebook, and has no grade now"
+                        ),
+                        "if you have imported it, clear that cell by hand",
+                    ),
+                    _ => left.push(name),
                 }
                 continue;
             };
             if self.roster.entered(member, key) == Entered::NotAssigned {
                 continue;
             }
-            let Some(cell) = cell(member, &grade, sheet.target, form, books, lines) else {
+            let Some(cell) = cell(member, &grade, sheet.target, form, books, closing) else {
                 continue;
             };
+            let is_shown = books.exports.cell(key, id).is_some_and(|it| it.grade == grade);
+            if grade == "0" && !is_shown && sheet.target.arithmetic().may_skip_zero {
+                zeros.push(name);
+            }
             let computed_from = books.computed_from.get(&(key.to_owned(), id.to_owned())).cloned();
 
             let is_changed = books.offers.latest(key, id) != Some(&grade);
@@ -260,41 +252,54 @@ impl Gradebook<'_> {
             if can_skip && computed_from.as_ref() == Some(&grade) {
                 continue;
             }
-            filled.cells.insert(id.to_owned(), cell);
+            filled.insert(id.to_owned(), cell);
             if !is_changed && !self.named.contains(&report.submission) {
                 continue;
             }
-            if books.offers.is_correction(key, id) {
-                filled.corrected.insert(id.to_owned());
-            }
             if let Some(exported) = exported.filter(|exported| *exported != grade) {
-                lines.push(format!(
-                    "note    the import changes `{heading}` of {name} from {} to {grade}",
+                closing.note(format!(
+                    "the import changes `{heading}` of {name} from {} to {grade}",
                     shown(&exported)
                 ));
             }
         }
-        let mut notes = Vec::new();
         if !left.is_empty() {
-            notes.push(format!(
-                "gets no grade, not even 0, for {}; scores.csv says why",
-                some_of(&left)
+            let names = some_of(&left);
+            closing.note(format!(
+                "`{heading}` gets no grade, not even 0, for {names}; scores.csv says why"
             ));
         }
-        notes.extend(self.unlisted(sheet).into_iter().chain(caveats(sheet.target, &sheet.reports)));
-        lines.extend(notes.iter().map(|note| format!("note    `{heading}` {note}")));
+        if !zeros.is_empty() {
+            let platform = sheet.target.lms.platform().name();
+            closing.todo(
+                format!("some versions of {platform} skip the 0 of {}", some_of(&zeros)),
+                "after the import, check these cells",
+            );
+        }
+        self.list_unlisted(sheet, closing);
+        caveats(sheet.target, &sheet.reports)
+            .iter()
+            .for_each(|it| closing.note(format!("`{heading}` {it}")));
         filled
     }
 
-    fn unlisted(&self, sheet: &Sheet<'_>) -> Option<String> {
+    fn list_unlisted(&self, sheet: &Sheet<'_>, closing: &mut Closing) {
         let listed: BTreeSet<&String> = self.roster.members.iter().flat_map(|it| &it.id).collect();
         let is_unlisted =
             |it: &&Report| it.grade().is_some() && it.id().is_none_or(|id| !listed.contains(id));
         let names: Vec<&String> =
             sheet.reports.iter().filter(is_unlisted).map(|it| &it.submission).collect();
-        (!names.is_empty()).then(|| {
-            format!("lacks the points of {}: the export has no row for them", some_of(&names))
-        })
+        if !names.is_empty() {
+            let heading = sheet.target.column.shown();
+            let drop = closing.commands.decide_after("if they have left, fill `dropped`");
+            closing.todo(
+                format!(
+                    "`{heading}` lacks the points of {}: the export has no row for them",
+                    some_of(&names)
+                ),
+                format!("the same command with a new export as --roster\n{drop}"),
+            );
+        }
     }
 }
 
@@ -305,7 +310,7 @@ fn cell(
     target: Target<'_>,
     form: &ImportForm,
     books: &Books,
-    lines: &mut Vec<String>,
+    closing: &mut Closing,
 ) -> Option<String> {
     let column = target.column;
     let id = id_of(member);
@@ -323,8 +328,8 @@ fn cell(
             exported.grade == "0" && books.all_offers().any(|it| it.was_missing(&column.key, id));
         if is_foreign && !is_automatic && target.ruling(&exported.grade).is_none() {
             let text = shown(&exported.text);
-            lines.push(format!(
-                "stays   {name} has `{text}` in `{heading}`, which is no score, and not {grade}; \
+            closing.note(format!(
+                "{name} has `{text}` in `{heading}`, which is no score, and not {grade}; \
                  --overwrite replaces it"
             ));
             return None;
@@ -337,7 +342,7 @@ fn cell(
         return None;
     }
     if form.excuse.is_none() {
-        lines.push(format!("note    {name} is excused; no import can say so, so enter it by hand"));
+        closing.todo(format!("{name} is excused, and no import can say so"), "enter it by hand");
     }
     form.excuse.map(str::to_owned)
 }

@@ -89,7 +89,7 @@ pub(crate) fn sentences(reports: &[Report]) -> Vec<String> {
         }
     }
     let sentence = |(note, names): (String, Vec<&str>)| {
-        format!("the table is mixed: {}: {note}; grade the whole class again", some_of(&names))
+        format!("the table is mixed: {}: {note}", some_of(&names))
     };
     students.into_iter().map(sentence).collect()
 }

@@ -9,6 +9,7 @@ pub(crate) mod changes;
 pub(crate) mod class;
 mod class_page;
 mod classroom50;
+pub(crate) mod closing;
 pub(crate) mod coverage;
 pub(crate) mod csv;
 mod document;

@@ -81,6 +81,16 @@ pub(crate) fn plain_number(text: &str) -> String {
     decimal(text).map_or_else(|| text.to_owned(), number)
 }
 
+/// Quotes an argument for a shell, if it needs quotes.
+pub(crate) fn quoted(word: &str) -> String {
+    let is_plain = |symbol: char| symbol.is_alphanumeric() || "-_./:=@+,".contains(symbol);
+    if !word.is_empty() && word.chars().all(is_plain) {
+        return word.to_owned();
+    }
+    let visible = word.replace(|symbol: char| symbol.is_control() || is_invisible(symbol), "?");
+    format!("'{}'", visible.replace('\'', r"'\''"))
+}
+
 /// Prefixes the cell with a quote if a spreadsheet would read it as a formula.
 pub(crate) fn without_formula(cell: &str) -> String {
     let is_formula = cell.starts_with(['=', '+', '-', '@', '\t']) && cell.parse::<f64>().is_err();

@@ -118,7 +118,7 @@ fn a_second_merge_keeps_what_was_graded_in_its_folder() {
         merge.current_dir(&lab.folder).args(["merge", "first", "second", "--out", "results"]);
         run(merge).err
     };
-    assert_eq!(merge(), "");
+    assert_eq!(merge(), "ready to import results/scores.csv\n");
 
     // Ann is graded again in the merged folder, and Bob in his shard. Cleo is in no shard.
     ["ann", "bob", "cleo"].iter().for_each(|name| lab.submit(name, GOOD));

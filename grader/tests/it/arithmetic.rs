@@ -32,7 +32,7 @@ fn a_zero_is_automatic_only_for_a_student_without_a_punctual_upload() {
     grade_with(&class, "download", ["0.00", "", "0.00", "0.00"]);
     assert_eq!(class.finals("results"), ["0", "0", "10", "10"]);
     let output = grade_with(&class, "download 2A --column 2A --out other", ["0.00"; 4]);
-    assert_says(&output, &["stays   ada_4101", "it may be the automatic zero instead"]);
+    assert_says(&output, &["adopted ada_4101", "it may be the automatic zero instead"]);
     assert_eq!(class.finals("other"), ["0", "0", "10", "10"]);
 }
 
@@ -45,7 +45,7 @@ fn a_late_deduction_fixes_no_grade() {
         &output,
         &[
             "either an imported grade less a late deduction, or entered by hand",
-            "use only one late policy",
+            "cyd_4103 may pay twice",
         ],
     );
     assert_eq!(decided(&class), ["ada_4101"], "Canvas deducts nothing from a punctual upload");
@@ -53,7 +53,7 @@ fn a_late_deduction_fixes_no_grade() {
 
     class.lab.write("next.csv", export("Lab 2A (1),Lab 2B (2)", [",", ",", "5.00,", ","]));
     class.grade("download 2B --roster next.csv --out second");
-    assert_says(&class.run("merge results second --out term"), &["unclear cyd_4103 has `5.00`"]);
+    assert_says(&class.run("merge results second --out term"), &["note    cyd_4103 has `5.00`"]);
     assert_eq!(class.finals("term")[2], "18");
     assert_eq!(class.imported("term/gradebook.csv", LAB)[2], "4103 5");
 
@@ -75,7 +75,10 @@ fn the_instructor_can_choose_either_reading() {
     class.decide("other", "student,points\ncyd,6\n");
     class.grade("download --overwrite");
     for (folder, row) in [("other", "4103 6"), ("results", "4103 8")] {
-        assert!(!class.run(&format!("decide {folder}")).err.contains("unclear"), "{folder}");
+        assert!(
+            !class.run(&format!("decide {folder}")).err.contains("or entered by hand"),
+            "{folder}"
+        );
         assert_eq!(class.imported(&format!("{folder}/gradebook.csv"), LAB)[2], row);
     }
 }
@@ -144,7 +147,7 @@ fn moodle_may_skip_a_zero_so_those_students_are_named() {
     assert!(!(first.out + &first.err).contains("skip a 0"), "nobody has 0 points yet");
     assert_says(
         &class.decide("results", "student,points\nAda,0\n"),
-        &["gets 0 for Ada_1; some versions of Moodle skip a 0"],
+        &["some versions of Moodle skip the 0 of Ada_1"],
     );
 }
 

@@ -159,9 +159,12 @@ fn a_total_names_a_grade_that_it_cannot_count() {
 fn a_merge_advises_an_import_only_with_a_new_export() {
     let class = with_second("2B --roster next.csv");
     let output = class.run(MERGE).err;
-    assert!(output.contains("name a new export") && !output.contains("import  "), "{output}");
+    assert!(output.contains("with a current export") && !output.contains("ready to"), "{output}");
     class.lab.write("new.csv", export(COLUMNS, ["10,,", ",,", ",,", ",,"]));
-    assert_says(&class.run(&format!("{MERGE} --roster new.csv")), &["import  term/gradebook.csv"]);
+    assert_says(
+        &class.run(&format!("{MERGE} --roster new.csv")),
+        &["ready to import term/gradebook.csv"],
+    );
 }
 
 #[test]

@@ -105,7 +105,7 @@ fn no_command_loses_an_edit_of_the_decisions() {
     class.lab.write("new.csv", export(LAB, ["4", "", "", ""]));
     assert_says(
         &class.grade("download --roster new.csv"),
-        &["the column `ticket` decides nothing"],
+        &["the column `ticket` of decisions.csv decides nothing"],
     );
     fs::remove_file(class.path("results/decisions.csv")).expect("the table");
     class.lab.write("results/decisions.xlsx", "PK");
@@ -137,7 +137,7 @@ fn an_edit_of_another_table_is_named_and_kept() {
         class
             .lab
             .write(ALL, class.lab.read("gradebook.csv").replace(',', ";").replace("10.00", "10"));
-        assert!(!class.grade(BO).err.contains("warning"), "a spreadsheet has only saved it");
+        assert!(!class.grade(BO).err.contains("to do"), "a spreadsheet has only saved it");
     }
 }
 

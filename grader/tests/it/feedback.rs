@@ -52,7 +52,7 @@ fn canvas_gets_the_current_report_of_each_sender() {
     class.lab.write("4104.zip", upload(false));
     assert_says(
         &class.grade("4104.zip"),
-        &["feedback.zip is up to date, with 3 reports", "report.html to dov_4104 yourself"],
+        &["feedback.zip is up to date, with 3 reports", "sure to reach only dov_4104\n"],
     );
     class.decide("results", "student,points,dropped\nada,7,\nbo,,yes\n");
     let files = delivered(&class, canvas);
@@ -135,7 +135,7 @@ fn moodle_gets_the_numbers_of_participants_and_never_that_of_a_group() {
     }
     assert_says(
         &class.grade(&format!("all {FLAGS}")),
-        &["upload  results/feedback.zip: 2 reports", "report.html to Cyd_3, Dov_4 yourself"],
+        &["upload  results/feedback.zip: 2 reports", "sure to reach only Cyd_3, Dov_4\n"],
     );
     let files = delivered(&class, moodle);
     assert_eq!(Vec::from_iter(files.keys()), ["1", "2"]);

@@ -56,11 +56,8 @@ fn a_second_import_has_only_the_corrections() {
     assert!(!class.path(CHANGES).exists());
     class.grade("late/dov_4104_900003_lab.zip");
     assert_eq!(class.imported(CHANGES, LAB), ["4104 10"]);
-    assert_says(
-        &class.grade("late/bo_4102_900002_lab.zip"),
-        &["lacks the earlier corrections for dov_4104"],
-    );
-    assert_eq!(class.imported(CHANGES, LAB), ["4102 10"], "somebody may have changed Dov's since");
+    assert_says(&class.grade(BO), &["ready to import results/gradebook-changes.csv"]);
+    assert_eq!(class.imported(CHANGES, LAB), ["4102 10", "4104 10"], "no export shows Dov's yet");
 
     // Dov's points were imported, and Bo's were not. Cyd's were raised, and the lab has a new title.
     let renamed = "Elections (1)";
@@ -113,7 +110,7 @@ fn moodle_needs_a_new_worksheet_for_a_late_student_and_a_tick_for_a_correction()
     class.lab.write("later/Bo_2_assignsubmission_file/lab.zip", upload(true));
     class.grade(&format!("moodle {FLAGS}"));
     let output = class.grade("later/Bo_2_assignsubmission_file");
-    assert_says(&output, &["it is older than the upload of Bo_2", "Allow updating records"]);
+    assert_says(&output, &["is older than the upload of Bo_2", "Allow updating records"]);
     class.lab.write("export.csv", worksheet("Submitted for grading - 2 days 10 hours late"));
     let output = class.grade("later/Bo_2_assignsubmission_file --roster export.csv");
     assert_says(&output, &["Bo_2 from 10 to 8: 3 days late"]);
@@ -136,7 +133,7 @@ fn blackboard_gets_quotes_and_a_warning_for_percentages() {
 fn a_grade_by_hand_is_listed_once_and_follows_the_platform() {
     let class = Class::graded();
     assert_says(&grade_with(&class, "download", ["10", "9", "8", "EX"]), &["bo_4102 has `9`"]);
-    assert!(!grade_with(&class, "download", ["10", "9.0", "8", "EX"]).err.contains("stays"));
+    assert!(!grade_with(&class, "download", ["10", "9.0", "8", "EX"]).err.contains("adopted"));
     assert_eq!(class.finals("results"), ["10", "9", "8", ""]);
     assert!(!class.path(CHANGES).exists(), "the platform has these grades");
     grade_with(&class, "download", ["10", "0", "8", ""]);
@@ -160,7 +157,7 @@ fn a_penalty_that_was_waived_by_hand_stays_waived() {
     class.grade("download --roster export.csv");
     assert_says(
         &grade_with(&class, "download", ["10", "0", "10", ""]),
-        &["stays   cyd_4103", "may only have skipped an import"],
+        &["adopted cyd_4103", "may only have skipped an import"],
     );
     assert_eq!(class.finals("results"), ["10", "0", "10", "0"]);
 }

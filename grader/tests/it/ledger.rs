@@ -27,7 +27,10 @@ fn forgotten_flags_change_nothing() {
 
     // A new export does not have the column that the instructor has added to the first one.
     class.lab.write("new.csv", export("Lab 2A (1)", [""; 4]));
-    assert_says(&class.grade("download --roster new.csv"), &["it has no column `days_late`"]);
+    assert_says(
+        &class.grade("download --roster new.csv"),
+        &["the roster has no column `days_late`"],
+    );
     assert_eq!(class.finals("results"), ["10", "0", "8", "10"]);
     assert!(class.lab.read("cyd_4103/report.md").starts_with("# cyd\n"), "a report has the name");
 }

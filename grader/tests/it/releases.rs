@@ -138,7 +138,7 @@ fn the_decisions_of_0_7_0_outlast_a_merge_with_an_older_copy() {
     Release::unpack("0.7.0").copy("assistant", &lab.folder.path().join("assistant"));
     let output = lab.run(&["merge", "assistant", "--out", "results"]);
     assert!(
-        output.code == 1 && !output.err.contains("warning") && !output.err.contains("stays"),
+        output.code == 1 && !output.err.contains("has lost") && !output.err.contains("adopted"),
         "{}",
         output.err
     );

@@ -22,8 +22,8 @@ fn every_file_shows_the_points_that_a_late_submission_loses() {
     let lab = class();
     lab.write("points.toml", format!("{POINTS}{POLICY}"));
     let output = lab.grade(&[]);
-    assert!(output.err.contains("roster: there is no submission of dan"), "{}", output.err);
-    assert!(output.err.contains("roster: it has no line for cleo;"), "{}", output.err);
+    assert!(output.err.contains("note    there is no submission of dan"), "{}", output.err);
+    assert!(output.err.contains("the roster has no line for cleo;"), "{}", output.err);
     let scores = lab.read("scores.csv");
     let expected = "\
         submission,status,2A,total,of,undecided,message,student_id,days_late,percent_off,final,grader_lateness\r\n\
@@ -66,7 +66,7 @@ fn the_grader_reports_a_policy_without_a_roster() {
     lab.write("points.toml", format!("{POINTS}{POLICY}"));
     lab.write("submissions/roster.csv", "file,student_id\nann,007\n");
     let output = lab.grade(&[]);
-    assert!(output.err.contains("roster: no roster says how late"), "{}", output.err);
+    assert!(output.err.contains("note    no roster says how late"), "{}", output.err);
 }
 
 #[test]

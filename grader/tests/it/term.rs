@@ -235,7 +235,7 @@ fn grade_a_term(platform: Platform) {
     term.lab.write("lab/tests/src/lib.rs", format!("{battery}// An update.\n"));
     let output = term.grade_download(&[0, 1]);
     assert!(
-        output.err.contains("changed the lab") && output.err.contains("3 of 3"),
+        output.err.contains("changed the lab") && output.err.contains("built in"),
         "{}",
         output.err
     );

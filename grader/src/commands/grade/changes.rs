@@ -42,7 +42,7 @@ pub(super) fn tell_old_lateness(students: &[(&Entry, Workplace)]) {
     let names: Vec<&String> = those.map(|(entry, _)| &entry.name).collect();
     if !names.is_empty() {
         remark!(
-            "roster: it is older than the upload of {}, so the days late are those of the earlier \
+            "note    the roster is older than the upload of {}, so the days late are those of the earlier \
              upload; name a new one with --roster",
             some_of(&names)
         );

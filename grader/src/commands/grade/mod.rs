@@ -115,8 +115,17 @@ fn grade_folder(args: &GradeArgs, ledger: &mut Transaction) -> Result<u8, GradeE
         overruled_roster: old.as_ref().and_then(|old| old.overruled_roster.as_deref()),
         reads_names: flags.reads_names,
     };
-    let Course { entries, roster, overruled_roster, is_one, is_class, is_whole, outdated, choices } =
-        Course::list(&request)?;
+    let Course {
+        entries,
+        roster,
+        overruled_roster,
+        is_one,
+        is_class,
+        is_whole,
+        outdated,
+        choices,
+        todos,
+    } = Course::list(&request)?;
     let results = recall::Folder {
         path: &out,
         settings: old.as_ref(),
@@ -180,6 +189,8 @@ fn grade_folder(args: &GradeArgs, ledger: &mut Transaction) -> Result<u8, GradeE
     let outcome = Outcome {
         export,
         choices,
+        todos,
+        download: is_class.then(|| folder.to_owned()),
         named: (!is_class).then(|| sent_names(&groups)),
         names_column: args.column.is_some(),
         overwrites: args.overwrite,
@@ -237,7 +248,7 @@ fn grade_groups<'a>(
         );
         if !names.is_empty() && entries().all(|entry| entry.student.penalty(policy).is_none()) {
             let names = some_of(&names);
-            remark!("roster: no roster says how late {names} handed in, so that costs no points");
+            remark!("note    no roster says how late {names} handed in, so that costs no points");
         }
         if is_roster_old {
             changes::tell_old_lateness(&places);

@@ -47,6 +47,8 @@ pub(crate) struct Joined {
     /// One report for each student.
     pub(crate) reports: Vec<Report>,
     pub(crate) notes: Vec<String>,
+    /// A sentence for each line that may belong to the same student as another one.
+    pub(crate) namesakes: Vec<String>,
 }
 
 /// The folders in the `deadlines` of a term. Empty if there is no such folder.
@@ -104,6 +106,7 @@ impl Term {
         let headings = self.repeated_parts();
         // For each student, the report of each deadline so far.
         let mut students: Vec<Vec<Option<Report>>> = Vec::new();
+        let mut namesakes = Vec::new();
         let mut blanks = Vec::new();
         let mut notes = Vec::new();
         for (number, deadline) in self.deadlines.iter().enumerate() {
@@ -128,7 +131,7 @@ impl Term {
                     let firsts =
                         others.iter().filter_map(|at| students[*at].iter().flatten().next());
                     let others = some_of(&firsts.map(|it| &it.submission).collect::<Vec<_>>());
-                    notes.push(format!(
+                    namesakes.push(format!(
                         "{name} of {deadline} may be {others}, and has a line of its own"
                     ));
                 }
@@ -160,7 +163,7 @@ impl Term {
         }
         notes.extend(self.notes_on_repeats(&headings));
         reports.sort_by(|one, other| one.submission.cmp(&other.submission));
-        Joined { reports, notes }
+        Joined { reports, notes, namesakes }
     }
 
     /// Gives a part its own heading if a deadline with another gradebook column repeats it. Both

@@ -7,6 +7,7 @@ use std::path::PathBuf;
 use super::copies::{Candidate, Differences, joined_lineage};
 use super::source::{Line, Role, Source, latest};
 use crate::error::{GradeError, Indented};
+use crate::reports::closing::Todo;
 use crate::results::ledger::{
     COLUMN, EXPORTS, Exports, LINEAGE, Lineage, OFFERS, OVERWRITTEN, Offers, Part, ROSTER, SCALE,
     SECRET, SETTINGS, SIMILARITIES, Similarities,
@@ -112,17 +113,22 @@ impl Shares {
         })
     }
 
-    /// Prints the differences between the folders, and the missing shares.
+    /// Prints the differences between the folders.
     pub(super) fn tell(&self) {
         self.notes.iter().for_each(|note| remark!("note    {note}"));
+    }
+
+    /// An item for each share that none of the folders has.
+    pub(super) fn missing(&self) -> Vec<Todo> {
         let shards = self.lines.iter().filter_map(|line| line.head.shard.as_ref()?.parse().ok());
         let shards: Vec<Shard> = shards.collect();
         let count = shards.first().map_or(0, |shard| shard.count);
-        for shard in
-            (0..count).map(|index| Shard { index, count }).filter(|it| !shards.contains(it))
-        {
-            remark!("note    these results have no submission of share {shard}");
-        }
+        let todo = |shard: Shard| Todo {
+            what: format!("these results have no submission of share {shard}"),
+            run: format!("the grading with --shard {shard}, then this command with its folder too"),
+        };
+        let all = (0..count).map(|index| Shard { index, count });
+        all.filter(|it| !shards.contains(it)).map(todo).collect()
     }
 
     /// The students' reports, with the decisions applied.

@@ -9,8 +9,9 @@ use super::shares::Shares;
 use super::source::{Role, Source};
 use crate::commands::cli::MergeArgs;
 use crate::commands::outcome::Outcome;
-use crate::commands::publish::{self, edits::edits_in};
+use crate::commands::publish::{self, Published, edits::edits_in};
 use crate::error::GradeError;
+use crate::reports::closing::{Commands, Todo};
 use crate::reports::{class, files, mixed};
 use crate::results::ledger::{
     COLUMN, DEADLINES, DECISIONS, EXPORTS, Exports, LINEAGE, Lock, OFFERS, OVERWRITTEN, ROSTER,
@@ -26,28 +27,37 @@ struct Named {
     deadlines: Vec<Vec<Source>>,
     /// The folders of terms. These sources hold only the decisions; the results are in `deadlines`.
     terms: Vec<Source>,
+    /// The tables in these folders that were edited by hand.
+    edits: Vec<Todo>,
 }
 
 pub(super) fn merge_gradings(args: &MergeArgs) -> Result<u8, GradeError> {
-    let reports = match &args.out {
-        Some(out) => Transaction::run(out, &args.results, |ledger| merge_into(ledger, args))?,
-        None => merge_for_table(args)?,
+    let show = |reports: &[Report]| {
+        print::out(class::text(reports));
+        results::worst_code(reports)
     };
-    print::out(class::text(&reports));
-    Ok(results::worst_code(&reports))
+    let Some(out) = &args.out else { return Ok(show(&merge_for_table(args)?)) };
+    let published = Transaction::run(out, &args.results, |ledger| merge_into(ledger, args))?;
+    let code = show(&published.reports);
+    published.tell();
+    Ok(code)
 }
 
 fn merge_for_table(args: &MergeArgs) -> Result<Vec<Report>, GradeError> {
     let _locks = Lock::all(&args.results, None)?;
     let named = read(args)?;
+    named.edits.iter().for_each(|edit| remark!("note    {}", edit.what));
     let term = places::term(named.deadlines, Vec::new())?;
-    term.deadlines.iter().for_each(|deadline| deadline.shares.tell());
+    for Deadline { shares, .. } in &term.deadlines {
+        shares.tell();
+        shares.missing().iter().for_each(|todo| remark!("note    {}", todo.what));
+    }
     let (reports, notes) = match term.deadlines.as_slice() {
         [only] => (only.shares.reports(), Vec::new()),
         _ => {
             let mut decisions = merge_decisions(&named.terms)?;
             let joined = term.join(&mut decisions);
-            (decisions.apply(joined.reports), joined.notes)
+            (decisions.apply(joined.reports), [joined.notes, joined.namesakes].concat())
         }
     };
     notes.iter().chain(&mixed::sentences(&reports)).for_each(|note| remark!("note    {note}"));
@@ -57,6 +67,7 @@ fn merge_for_table(args: &MergeArgs) -> Result<Vec<Report>, GradeError> {
 fn read(args: &MergeArgs) -> Result<Named, GradeError> {
     let mut sources = Vec::new();
     let mut terms = Vec::new();
+    let mut edits = Vec::new();
     let out = args.out.as_ref().and_then(|out| out.canonicalize().ok());
     for folder in &args.results {
         let is_out = out.is_some() && folder.canonicalize().ok() == out;
@@ -67,7 +78,12 @@ fn read(args: &MergeArgs) -> Result<Named, GradeError> {
             let reports: Vec<Report> =
                 source.lines.iter().map(|it| it.report.without_runs()).collect();
             for edit in edits_in(folder, &reports) {
-                remark!("warning {edit}; a merge reads only the runs and {DECISIONS}");
+                let decide =
+                    Commands::new(folder, None).decide_after("put the grades that you have set");
+                edits.push(Todo {
+                    what: format!("{edit}; a merge reads only the runs and {DECISIONS}"),
+                    run: format!("{decide}, and this command again"),
+                });
             }
             sources.push(source);
         } else if !is_out {
@@ -77,7 +93,7 @@ fn read(args: &MergeArgs) -> Result<Named, GradeError> {
             sources.push(Source::read(&copy, Role::Named)?);
         }
     }
-    Ok(Named { deadlines: places::by_deadline(sources), terms })
+    Ok(Named { deadlines: places::by_deadline(sources), terms, edits })
 }
 
 /// Reads only the decisions of `folder`, which is the folder of a term or has no results.
@@ -99,8 +115,9 @@ fn merge_decisions(terms: &[Source]) -> Result<Decisions, GradeError> {
     Ok(decisions)
 }
 
-fn merge_into(ledger: &mut Transaction, args: &MergeArgs) -> Result<Vec<Report>, GradeError> {
+fn merge_into(ledger: &mut Transaction, args: &MergeArgs) -> Result<Published, GradeError> {
     let mut named = read(args)?;
+    let edits = std::mem::take(&mut named.edits);
     let before = publish::lines(ledger)?;
     let was_term = !folders_in(&ledger.path(DEADLINES)).is_empty();
     let is_term = was_term || 1 < named.deadlines.len();
@@ -124,12 +141,14 @@ fn merge_into(ledger: &mut Transaction, args: &MergeArgs) -> Result<Vec<Report>,
     let mut outcome = Outcome {
         overwrites: args.overwrite,
         is_merge: true,
+        todos: edits,
         names_column: args.column.is_some(),
         ..Outcome::default()
     };
     let mut last_roster = None;
     if is_term {
         let (term, decisions) = merge_term(named, ledger)?;
+        outcome.todos.extend(term.deadlines.iter().flat_map(|it| it.shares.missing()));
         last_roster = term.last_roster().cloned();
         outcome.decisions = Some(decisions);
     } else {
@@ -138,6 +157,7 @@ fn merge_into(ledger: &mut Transaction, args: &MergeArgs) -> Result<Vec<Report>,
         sources.push(own.map_or_else(|| decisions_in(ledger.folder(), Role::Out), Ok)?);
         let shares = Shares::of(&sources)?;
         copy_shares(&shares, &before, ledger)?;
+        outcome.todos.extend(shares.missing());
         outcome.fresh = shares.computed().cloned().collect();
         outcome.decisions = Some(shares.decisions);
         outcome.reasons.of_all =
@@ -158,12 +178,12 @@ fn merge_into(ledger: &mut Transaction, args: &MergeArgs) -> Result<Vec<Report>,
     if let Some(wanted) = &args.column {
         publish::name_column(ledger, roster.as_ref(), wanted)?;
     }
-    Ok(publish::publish(ledger, &before, outcome)?.tell())
+    publish::publish(ledger, &before, outcome)
 }
 
 /// Prepares the copies of the deadlines. Also returns the term's own decisions.
 fn merge_term(
-    Named { deadlines, mut terms }: Named,
+    Named { deadlines, mut terms, .. }: Named,
     ledger: &mut Transaction,
 ) -> Result<(Term, Decisions), GradeError> {
     let copies = folders_in(&ledger.path(DEADLINES));

@@ -161,8 +161,8 @@ impl Draft<'_> {
         } else {
             format!(" of {}", report.deadline)
         };
-        let mut lines = format!(
-            "unclear {name} has `{text}` in `{heading}`: either {}, or entered by hand\n        \
+        let lines = format!(
+            "{name} has `{text}` in `{heading}`: either {}, or entered by hand\n        \
              the grader counts {ours}{import}. To count `{text}`, set `points` to {points} in decisions.csv{row}",
             computed.describe()
         );
@@ -170,10 +170,10 @@ impl Draft<'_> {
             && 0 < late.percent_off
             && !decided.decision.is_fixed()
         {
-            lines += &format!(
-                "\n        the grader takes {} % off already; use only one late policy, its own or {}'s",
-                late.percent_off,
-                target.lms.platform().name()
+            let platform = target.lms.platform().name();
+            self.closing.todo(
+                format!("{name} may pay twice: the grader takes {} % off, and {platform} shows `{text}`", late.percent_off),
+                format!("switch off the late policy of {platform}\n{} --grading FILE, with no `[late]` in that file", self.closing.commands.grade_class()),
             );
         }
         Some(lines)
@@ -194,12 +194,13 @@ impl Draft<'_> {
         let those = reports.iter().filter(|it| it.id().is_some_and(|id| ids.contains(id)));
         let names = Vec::from_iter(those.filter(is_open).map(|it| &it.submission));
         if !names.is_empty() {
-            self.lines.push(format!(
-                "unclear `{}` is not assigned to {}, or its grades are hidden; the import sets no points there\n        \
-                 name a new export when that ends. If the work is waived, fill `excused` in decisions.csv",
-                target.column.shown(),
-                some_of(&names)
-            ));
+            let heading = target.column.shown();
+            let excuse =
+                self.closing.commands.decide_after("if the work is waived, fill `excused`");
+            self.closing.todo(
+                format!("`{heading}` is not assigned to {}, or its grades are hidden; the import sets no points there", some_of(&names)),
+                format!("the same command with a new export as --roster, when that ends\n{excuse}"),
+            );
         }
     }
 }

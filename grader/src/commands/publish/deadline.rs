@@ -13,14 +13,15 @@ use crate::results::ledger::{
     COLUMN, OFFERS, Offers, ROSTER, SCALE, SIMILARITIES, Similarities, Transaction,
 };
 use crate::results::{self, Report};
-use crate::students::lms::GradeColumn;
+use crate::students::lms::{GradeColumn, Lms};
 use crate::students::roster::Roster;
-use crate::support::print::remark;
 
-/// The report of each student in the folder of a deadline, by name.
+/// The report of each student in the folder of a deadline, by name. `unreadable` gets a sentence for
+/// each log that is damaged.
 pub(super) fn students(
     ledger: &Transaction,
     fresh: Vec<Report>,
+    unreadable: &mut Vec<String>,
 ) -> Result<Vec<Report>, GradeError> {
     let mut fresh: BTreeMap<String, Report> =
         fresh.into_iter().map(|report| (report.submission.clone(), report)).collect();
@@ -32,12 +33,10 @@ pub(super) fn students(
                 reports.push(report);
             }
             Err(GradeError::NotRead { path, why }) => {
-                remark!(
-                    "warning the tables lack {name}: `{}` cannot be read: {why}",
-                    path.display()
-                );
+                let path = path.display();
+                unreadable.push(format!("the tables lack {name}: `{path}` cannot be read: {why}"));
             }
-            Err(error) => remark!("{error}"),
+            Err(error) => return Err(error),
         }
     }
     Similarities::read(&ledger.path(SIMILARITIES))?.mark(&mut reports);
@@ -48,7 +47,12 @@ impl Draft<'_> {
     /// Applies the decisions, and writes the reports and the gradebook. Returns the reports for the
     /// tables.
     pub(super) fn finish_deadline(&mut self) -> Result<Vec<Report>, GradeError> {
-        let reports = students(self.ledger, std::mem::take(&mut self.outcome.fresh))?;
+        let mut unreadable = Vec::new();
+        let reports =
+            students(self.ledger, std::mem::take(&mut self.outcome.fresh), &mut unreadable)?;
+        for sentence in unreadable {
+            self.closing.todo(sentence, self.closing.commands.grade_class());
+        }
         match Similarities::bytes_of(reports.iter()) {
             Some(bytes) => self.ledger.write(SIMILARITIES, &bytes)?,
             None => self.ledger.remove(SIMILARITIES)?,
@@ -59,6 +63,9 @@ impl Draft<'_> {
         }
         self.books.record_export(self.outcome.export.as_deref());
         let roster = Roster::kept_at(&self.ledger.path(ROSTER))?;
+        if roster.as_ref().is_none_or(|it| it.layout.import.is_none()) {
+            self.close_without_export(roster.as_ref(), &reports);
+        }
         let roster = roster.filter(|it| it.layout.import.is_some() && !reports.is_empty());
         let column = roster.as_ref().and_then(|roster| self.column(roster, &reports));
         let mut import = None;
@@ -67,7 +74,7 @@ impl Draft<'_> {
             import = Some((roster, target));
             self.ledger.write(COLUMN, column.heading.as_bytes())?;
             if self.outcome.export.is_some() && self.books.exports.has_later_one() {
-                self.lines.push("note    this export is older than another that you have named, so its grades decide nothing".to_owned());
+                self.closing.note("this export is older than another that you have named, so its grades decide nothing");
             }
             self.leave_earlier_column(target, &reports);
             let fingerprint = self.books.exports.current();
@@ -76,13 +83,13 @@ impl Draft<'_> {
         }
         self.write_lineage(self.before, &reports)?;
         let reports = self.decisions.apply(reports);
-        self.lines.extend(lateness::without_policy(&reports).map(|it| format!("note    {it}")));
+        lateness::without_policy(&reports).into_iter().for_each(|it| self.closing.note(it));
         files::refresh(self.ledger, &reports)?;
         if let Some((roster, target)) = import {
             let reports = reports.iter().map(Report::without_runs).collect();
             self.write_gradebook(roster, vec![Sheet { target, reports }])?;
         }
-        self.lines.extend(feedback::write(self.ledger, roster.as_ref(), &reports)?);
+        feedback::write(self.ledger, roster.as_ref(), &reports, &mut self.closing)?;
         if roster.is_some() {
             self.books.close(self.ledger)?;
         }
@@ -94,9 +101,31 @@ impl Draft<'_> {
         let parts = Vec::from_iter(part_names(reports));
         let column =
             gradebook::column(roster, remembered.as_deref(), &parts, reports, &self.books.offers);
-        let note =
-            |why| format!("note    there is no gradebook: {why}; name the column with --column");
-        column.map_err(|why| self.lines.push(note(why))).ok()
+        let run = format!("{} --column TITLE", self.closing.commands.grade_class());
+        column.map_err(|why| self.closing.todo(format!("there is no gradebook: {why}"), run)).ok()
+    }
+
+    /// Names the table with the grades, or asks for the export that a download needs.
+    pub(super) fn close_without_export(&mut self, roster: Option<&Roster>, reports: &[Report]) {
+        let scores = self.closing.commands.file("scores.csv");
+        let mut platforms = reports.iter().filter_map(Report::upload).map(|upload| upload.lms);
+        match (roster, platforms.find(|lms| *lms != Lms::None)) {
+            (Some(roster), _) => {
+                let kind = roster.kind();
+                self.closing.import =
+                    Some(format!("{scores}; there is no gradebook, because the roster is {kind}"));
+            }
+            (None, Some(lms)) => {
+                let what = format!(
+                    "there is no gradebook without the export of {}",
+                    lms.platform().name()
+                );
+                self.closing
+                    .todo(what, format!("{} --roster FILE", self.closing.commands.grade_class()));
+            }
+            // A single submission is a self-check, or an autograder's.
+            (None, None) => self.closing.import = (1 < reports.len()).then_some(scores),
+        }
     }
 }
 

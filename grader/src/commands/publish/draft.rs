@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 
 use crate::commands::outcome::Outcome;
 use crate::error::GradeError;
+use crate::reports::closing::Closing;
 use crate::reports::gradebook::{Gradebook, Sheet};
 use crate::results::ledger::{Books, LINEAGE, Lineage, Transaction};
 use crate::results::{Decisions, Report};
@@ -16,8 +17,7 @@ pub(super) struct Draft<'a> {
     pub(super) outcome: Outcome,
     pub(super) decisions: Decisions,
     pub(super) books: Books,
-    /// The lines to print last.
-    pub(super) lines: Vec<String>,
+    pub(super) closing: Closing,
 }
 
 impl Draft<'_> {
@@ -36,10 +36,9 @@ impl Draft<'_> {
                     .map(|report| report.submission.clone()),
             );
         }
-        let gradebook =
-            Gradebook { roster, sheets, named: self.outcome.named.as_ref().unwrap_or(&class) };
-        self.lines.extend(gradebook.write(self.ledger, &mut self.books)?);
-        Ok(())
+        let named = self.outcome.named.as_ref().unwrap_or(&class);
+        let gradebook = Gradebook { roster, sheets, named, before: self.before };
+        gradebook.write(self.ledger, &mut self.books, &mut self.closing)
     }
 
     /// Updates the folder's version history, which `merge` compares. `before` and `reports` are the

@@ -25,16 +25,13 @@ pub(super) fn keep_tables(ledger: &mut Transaction) -> Result<(), GradeError> {
     TABLES.iter().try_for_each(|name| ledger.copy(&ledger.path(name), &copies.join(name)))
 }
 
-/// Returns a note for each file that looks like `decisions.csv`, but has no effect. A spreadsheet
+/// Returns the name of each file that looks like `decisions.csv`, but has no effect. A spreadsheet
 /// may have saved it in another format, or a shared drive may have kept a conflicting copy.
 pub(super) fn stray_decisions(folder: &Path) -> Vec<String> {
     let is_stray = |name: &String| {
         name != DECISIONS && name.starts_with("decisions") && folder.join(name).is_file()
     };
-    let names = names_in(folder).into_iter().filter(is_stray);
-    names
-        .map(|name| format!("`{}` decides nothing; only {DECISIONS} counts", shown(&name)))
-        .collect()
+    names_in(folder).into_iter().filter(is_stray).map(|name| shown(&name)).collect()
 }
 
 /// Returns a message for each table in `folder` that was edited by hand. `reports` are its results.

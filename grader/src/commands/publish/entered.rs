@@ -25,9 +25,9 @@ impl Draft<'_> {
         reports: &[Report],
     ) -> Result<(), GradeError> {
         let mut conflicts = Vec::new();
-        let line_count = self.lines.len();
+        let line_count = self.closing.lines.len();
         let not_assigned = roster.not_assigned(&target.column.key);
-        let mut unclear = Vec::new();
+        let rows_before = self.decisions.bytes(false);
         for report in reports {
             let Some(id) = report.id() else { continue };
             self.end_excuse_of_not_assigned(target, report, id);
@@ -45,19 +45,15 @@ impl Draft<'_> {
                 // adopted. `ambiguity` tells the instructor that it may also have been typed.
                 let ambiguity = self.record_computed(target, report, id, &cell, &computed);
                 if (is_named || self.books.is_export_new) && !not_assigned.contains(id) {
-                    unclear.extend(ambiguity);
+                    ambiguity.into_iter().for_each(|it| self.closing.note(it));
                 }
             } else if self.is_edit(target, report, id, &cell) {
                 conflicts.extend(self.adopt_cell(target, report, id, &cell).err());
             }
         }
-        if self.lines[line_count..].iter().any(|line| line.starts_with("stays")) {
-            self.lines.push(
-                "        decisions.csv has these grades now; delete a row to take it back"
-                    .to_owned(),
-            );
+        if rows_before != self.decisions.bytes(false) && line_count < self.closing.lines.len() {
+            self.closing.note("decisions.csv has the adopted grades; delete a row to take it back");
         }
-        self.lines.extend(unclear);
         self.tell_not_assigned(&not_assigned, target, reports);
         GradeError::if_conflicts(
             "the learning platform and a decision disagree",
@@ -81,9 +77,10 @@ impl Draft<'_> {
         } else if is_in_deadline && report.decision.has_reason(Decision::ENTERED) {
             let name = &report.submission;
             let deadline = &report.deadline;
-            self.lines.push(format!(
-                "warning {deadline} excuses {name} as not assigned, which has ended; grade it with a new export, and merge again"
-            ));
+            self.closing.todo(
+                format!("{deadline} excuses {name} as not assigned, which has ended"),
+                format!("its grading with a new export, then {}", self.closing.commands.merge()),
+            );
         }
     }
 
@@ -142,8 +139,8 @@ impl Draft<'_> {
         let grade = target.ruling_for(report, &cell.grade);
         // A report names its deadline only in the folder of an academic term, which has a total.
         if grade.is_none() && !report.deadline.is_empty() {
-            self.lines.push(format!(
-                "note    `{text}` of {name} in `{heading}` is no score, so the total counts {ours}"
+            self.closing.note(format!(
+                "`{text}` of {name} in `{heading}` is no score, so the total counts {ours}"
             ));
         }
         let Some(grade) = grade else { return Ok(()) };
@@ -172,14 +169,16 @@ impl Draft<'_> {
         let why = if grade == Ruling::Excused { "excused" } else { "entered by hand" };
         let instead =
             target.grade(&decided).map_or(String::new(), |ours| format!(", and not {ours}"));
-        self.lines.push(format!("stays   {name} has `{text}` in `{heading}` ({why}){instead}"));
+        self.closing
+            .lines
+            .push(format!("adopted {name} has `{text}` in `{heading}` ({why}){instead}"));
         if is_first_zero && target.arithmetic().zeroes_missing_work {
-            self.lines.push(
+            self.closing.lines.push(
                 "        after an extension, it may be the automatic zero instead; then delete the row".to_owned(),
             );
         }
         if self.books.earlier_offers.has_ruled_out(&target.column.key, id, &cell.grade) {
-            self.lines.push(
+            self.closing.lines.push(
                 "        an earlier gradebook had that too, so you may only have skipped an import"
                     .to_owned(),
             );

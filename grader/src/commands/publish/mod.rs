@@ -10,6 +10,7 @@ mod draft;
 pub(crate) mod edits;
 mod entered;
 mod listing;
+mod open;
 pub(crate) mod scale;
 mod term;
 
@@ -20,12 +21,13 @@ use crate::commands::outcome::Outcome;
 use crate::error::GradeError;
 use crate::lab::installed;
 use crate::reports::changes;
+use crate::reports::closing::{Closing, Commands};
 use crate::reports::files;
 use crate::reports::gradebook::{self};
 use crate::results::ledger::{Books, COLUMN, DEADLINES, DECISIONS, ROSTER, Transaction, history};
 use crate::results::{Decisions, Report};
 use crate::students::roster::Roster;
-use crate::support::print::remark;
+use crate::support::print::{self, remark};
 use deadline::{adopt_old_gradebook, students};
 use draft::Draft;
 use listing::{changed_settings, outdated_lines};
@@ -35,7 +37,7 @@ pub(crate) fn lines(ledger: &Transaction) -> Result<Vec<Report>, GradeError> {
     let mut decisions = Decisions::applied(ledger.folder())?;
     let reports = match Term::read(&ledger.path(DEADLINES))? {
         Some(term) => term.join(&mut decisions).reports,
-        None => students(ledger, Vec::new())?,
+        None => students(ledger, Vec::new(), &mut Vec::new())?,
     };
     Ok(decisions.apply(reports))
 }
@@ -58,13 +60,14 @@ pub(crate) struct Published {
     /// The report of each student in the new tables, and of each dropped student.
     pub(crate) reports: Vec<Report>,
     remarks: Vec<String>,
+    closing: Closing,
 }
 
 impl Published {
-    /// Prints what the command has changed, and what to import.
-    pub(crate) fn tell(self) -> Vec<Report> {
-        self.remarks.iter().for_each(|line| remark!("{line}"));
-        self.reports
+    /// Prints what the command has changed, and what is left to do. This must be its last output.
+    pub(crate) fn tell(self) {
+        self.remarks.iter().chain(&self.closing.lines).for_each(|line| remark!("{line}"));
+        print::err(self.closing.ending());
     }
 }
 
@@ -86,17 +89,33 @@ pub(crate) fn publish(
         adopt_old_gradebook(ledger, before)?;
     }
     let books = Books::open(ledger)?;
-    let mut draft = Draft { ledger, before, outcome, decisions, books, lines: Vec::new() };
+    let commands = Commands::new(&folder, outcome.download.as_deref());
+    let closing = Closing::new(commands.clone(), std::mem::take(&mut outcome.todos));
+    let mut draft = Draft { ledger, before, outcome, decisions, books, closing };
     let reports = match &term {
         Some(term) => draft.finish_term(term)?,
         None => draft.finish_deadline()?,
     };
-    let Draft { outcome, decisions, lines: last_lines, .. } = draft;
+    let Draft { outcome, decisions, mut closing, .. } = draft;
 
     let mut notes = decisions.check(term.is_some())?;
     notes.extend(listing::doubts(before, &reports));
     notes.extend(listing::unequal_teams(&reports));
-    notes.extend(edits::stray_decisions(&folder));
+    open::list(&reports, term.is_some(), &mut closing);
+    for name in edits::stray_decisions(&folder) {
+        let what = format!("`{name}` decides nothing; only {DECISIONS} counts");
+        closing.todo(what, commands.decide_after("delete that file, and put its rows"));
+    }
+    for column in decisions.unknown_columns() {
+        let what = format!("the column `{column}` of {DECISIONS} decides nothing");
+        closing.todo(
+            what,
+            commands.decide_after("unless it is for your own notes, correct its heading"),
+        );
+    }
+    for row in lost {
+        closing.todo(row, commands.decide_after("unless you meant to delete it, add it again"));
+    }
     ledger.write(DECISIONS, &decisions.bytes(term.is_some()))?;
     for (name, bytes) in decisions.records(term.is_some()) {
         ledger.write(name, &bytes)?;
@@ -115,11 +134,13 @@ pub(crate) fn publish(
     let number = ledger.commit(changed.iter().cloned().chain(replaced).collect())?;
 
     let mut remarks: Vec<String> = notes.iter().map(|note| format!("note    {note}")).collect();
-    remarks.extend(lost.iter().map(|row| format!("warning {row}")));
     if let Some(number) = number {
         let kept = history::previous(&folder, number);
-        remarks.extend(edits.iter().map(|edit| format!("warning {edit}; the edited table is replaced, and kept in `{}`. Grades that you set \
-                 belong in {DECISIONS}", kept.display())));
+        for edit in edits {
+            let what =
+                format!("{edit}; the edited table is replaced, and kept in `{}`", kept.display());
+            closing.todo(what, commands.decide_after("put the grades that you have set"));
+        }
     }
     // A new folder gets no list of changes, because its table shows everything.
     if !before.is_empty() || outcome.reasons.of_all.is_some() {
@@ -133,6 +154,5 @@ pub(crate) fn publish(
             None => format!("saved   nothing, because `{folder}` has these results already"),
         });
     }
-    remarks.extend(last_lines);
-    Ok(Published { reports, remarks })
+    Ok(Published { reports, remarks, closing })
 }

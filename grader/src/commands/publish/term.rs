@@ -37,6 +37,7 @@ impl Draft<'_> {
             Some(roster) => self.totals_with_gradebook(term, roster, named.is_some())?,
             None => {
                 let totals = self.totals(term)?;
+                self.close_without_export(named.as_ref().or(term.last_roster()), &totals);
                 self.decisions.apply(totals)
             }
         };
@@ -54,8 +55,15 @@ impl Draft<'_> {
     /// applied yet.
     fn totals(&mut self, term: &Term) -> Result<Vec<Report>, GradeError> {
         term.deadlines.iter().try_for_each(|deadline| self.compare_decisions(deadline))?;
-        let Joined { reports, notes } = term.join(&mut self.decisions);
-        self.lines.extend(notes.iter().map(|note| format!("note    {note}")));
+        let Joined { reports, notes, namesakes } = term.join(&mut self.decisions);
+        notes.iter().for_each(|note| self.closing.note(note));
+        for sentence in namesakes {
+            let merge = self.closing.commands.merge();
+            self.closing.todo(
+                sentence,
+                format!("each deadline's grading with a --roster that has IDs, then {merge}"),
+            );
+        }
         self.decisions.bind(&reports);
         Ok(reports)
     }
@@ -103,10 +111,13 @@ impl Draft<'_> {
             Err(_) if heading.is_none() && has_all_columns => {
                 self.write_assignments(roster, &assignments, &totals)?
             }
-            Err(why) => self.lines.push(format!(
-                "note    there is no gradebook: {why}; for the total, name an export with --roster \
-                 and --column"
-            )),
+            Err(why) => self.closing.todo(
+                format!("there is no gradebook: {why}"),
+                format!(
+                    "{} --roster FILE --column TITLE, with a column for the total",
+                    self.closing.commands.merge()
+                ),
+            ),
         }
         self.books.close(self.ledger)?;
         Ok(totals)
@@ -124,10 +135,14 @@ impl Draft<'_> {
         for total in totals.iter().filter(|it| self.decisions.about(&it.subject()).grade.is_some())
         {
             let name = &total.submission;
-            self.lines.push(format!(
-                "note    the decision about the total of {name} is in no column; give it a \
-                 `deadline`, or name a column for the total with --column"
-            ));
+            let commands = &self.closing.commands;
+            let run = format!(
+                "{}\n{} --column TITLE",
+                commands.decide_after("give it a `deadline`"),
+                commands.merge()
+            );
+            self.closing
+                .todo(format!("the decision about the total of {name} is in no column"), run);
         }
         let dropped: Vec<_> =
             totals.iter().filter(|it| it.decision.is_dropped).map(Report::id).collect();
@@ -212,10 +227,10 @@ impl Draft<'_> {
             } else if own.is_fixed() && self.outcome.is_merge && own.grade != report.decision.grade
             {
                 let grade = report.grade().unwrap_or("none".to_owned());
-                self.lines.push(format!("note    the folder of {part} gives {name} {grade}, but the term's decision stays: {own}"));
+                self.closing.note(format!("the folder of {part} gives {name} {grade}, but the term's decision stays: {own}"));
             } else if self.outcome.overwrites && report.decision.has_reason(Decision::ENTERED) {
-                self.lines.push(format!(
-                    "stays   {name} in {part}: {}; take it back in the folder of that deadline",
+                self.closing.note(format!(
+                    "{name} in {part}: {}; take it back in the folder of that deadline",
                     report.decision
                 ));
             }

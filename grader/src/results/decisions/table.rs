@@ -173,7 +173,7 @@ impl Decisions {
             .collect()
     }
 
-    /// Refuses new rows that cannot be applied. Returns notes about rows and columns without an effect.
+    /// Refuses new rows that cannot be applied. Returns notes about rows without an effect.
     pub(crate) fn check(&self, is_term: bool) -> Result<Vec<String>, GradeError> {
         let mut notes = Vec::new();
         let mut seen = BTreeMap::<Subject, Vec<&Row>>::new();
@@ -217,14 +217,16 @@ impl Decisions {
                 notes.extend((!decision.is_dropped).then(|| format!("{DECISIONS}: {why}")));
             }
         }
-        let new = self.rows.iter().filter(|row| !row.is_applied);
-        let others: BTreeSet<&String> = new.flat_map(|row| row.others.keys()).collect();
-        notes.extend(
-            others
-                .iter()
-                .map(|it| format!("{DECISIONS}: the column `{}` decides nothing", shown(it))),
-        );
         Ok(notes)
+    }
+
+    /// The columns that decide nothing, and that only new rows use. They may be misspelt.
+    pub(crate) fn unknown_columns(&self) -> BTreeSet<String> {
+        let headings = |is_applied| {
+            let rows = self.rows.iter().filter(|row| row.is_applied == is_applied);
+            BTreeSet::from_iter(rows.flat_map(|row| row.others.keys()).map(|it| shown(it)))
+        };
+        &headings(false) - &headings(true)
     }
 
     /// A warning for each adopted grade that `applied` has and this table has lost.
@@ -240,8 +242,7 @@ impl Decisions {
         };
         let sentence = |row: &Row| {
             format!(
-                "{DECISIONS} has lost the grader's row for {}: {}; if a spreadsheet has saved an \
-                 older version, add the row again",
+                "{DECISIONS} has lost the grader's row for {}, so an import replaces that grade: {}",
                 shown(&row.student),
                 row.decision.explained()
             )

@@ -11,7 +11,7 @@ use super::{PREVIOUS, stored};
 use crate::error::GradeError;
 use crate::lab::installed;
 use crate::support::files::names_in;
-use crate::support::text::is_invisible;
+use crate::support::text::quoted;
 
 const FOLDER: &str = ".history";
 
@@ -53,16 +53,6 @@ impl Revision {
     pub(crate) fn title(&self) -> String {
         format!("{}  {}", self.time, self.command).trim().to_owned()
     }
-}
-
-/// Quotes an argument for a shell, if it needs quotes.
-fn quoted(word: &str) -> String {
-    let is_plain = |symbol: char| symbol.is_alphanumeric() || "-_./:=@+,".contains(symbol);
-    if !word.is_empty() && word.chars().all(is_plain) {
-        return word.to_owned();
-    }
-    let visible = word.replace(|symbol: char| symbol.is_control() || is_invisible(symbol), "?");
-    format!("'{}'", visible.replace('\'', r"'\''"))
 }
 
 /// The path of a command's record, relative to the results folder.

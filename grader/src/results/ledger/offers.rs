@@ -15,9 +15,6 @@ use crate::support::text::decimal;
 pub(crate) struct Offers {
     /// By the key of the column, and by the student's ID.
     columns: BTreeMap<String, BTreeMap<String, Offer>>,
-    /// The IDs of the students in the latest `gradebook-changes` file.
-    #[serde(default)]
-    pub(crate) corrected: BTreeSet<String>,
     /// The column and ID of each student who had submitted nothing. An entry stays until an export
     /// shows a grade other than 0.
     #[serde(default)]

@@ -72,6 +72,13 @@ impl Transaction {
         if self.touched.contains(name) { self.staged(name) } else { self.folder.join(name) }
     }
 
+    /// Whether the commit changes this file in an entry.
+    pub(crate) fn changes(&self, file: &str) -> bool {
+        let entry = file.split('/').next().unwrap_or(file);
+        self.touched.contains(entry)
+            && !have_same_content(&self.folder.join(file), &self.staged(file), &[])
+    }
+
     /// The names of the entries that will contain a log of runs after the commit.
     pub(crate) fn students(&self) -> BTreeSet<String> {
         let names = names_in(&self.folder).into_iter().chain(self.touched.iter().cloned());

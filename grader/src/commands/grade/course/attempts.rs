@@ -5,6 +5,7 @@ use std::path::Path;
 
 use super::entry::{Entry, Work};
 use crate::error::GradeError;
+use crate::reports::closing::Todo;
 use crate::results::{Decision, Decisions, Report, Subject};
 use crate::students::intake::{Sent, Upload, shown};
 use crate::students::lms::Lateness;
@@ -22,6 +23,7 @@ pub(super) struct Attempts<'a> {
     pub(super) decisions: &'a mut Decisions,
     /// The changes that `choose` has made to `decisions`.
     pub(super) choices: Vec<(Subject, Option<String>)>,
+    pub(super) todos: Vec<Todo>,
 }
 
 /// The members of a team. A student without a team is a team of one.
@@ -109,18 +111,22 @@ impl Attempts<'_> {
         Ok(())
     }
 
-    /// Prints a note if the student's own upload has no usable sources, so that `counting` counts.
-    /// That upload may be just a message, but it may also be a damaged archive.
-    fn tell_passed_over(&self, entry: &Entry, counting: &Work) {
-        if let (Some(own), Some(other)) = (entry.sent(), counting.upload())
-            && entry.work.code(self.results).is_none()
-        {
-            let name = &entry.name;
-            let own = shown(&own.file);
-            let other = shown(&other.file);
-            remark!(
-                "note    {name}: `{own}` has no sources that can be graded, so `{other}` counts"
-            );
+    /// Says so if the student's own upload has no usable sources, so that `counting` counts. That
+    /// upload may be just a message, but it may also be an archive with the team's later code.
+    fn tell_passed_over(&mut self, entry: &Entry, counting: &Work) {
+        let (Work::Sent(sent), Some(other)) = (&entry.work, counting.upload()) else { return };
+        let Err(refusal) = sent.take().0 else { return };
+        let name = &entry.name;
+        let own = shown(&sent.upload.file);
+        let other = shown(&other.file);
+        let what =
+            format!("{name}: `{own}` has no sources that can be graded, so `{other}` counts");
+        if refusal.leaves_grade_open() {
+            let run =
+                "if it has the code that counts, convert it to a .zip, and grade that".to_owned();
+            self.todos.push(Todo { what, run });
+        } else {
+            remark!("note    {what}");
         }
     }
 

@@ -6,6 +6,7 @@ use std::path::Path;
 
 use super::entry::{Entry, Work};
 use crate::error::GradeError;
+use crate::reports::closing::Todo;
 use crate::results::{Decisions, Report};
 use crate::students::intake::shown;
 use crate::students::lms::{LatestUpload, Lms};
@@ -17,6 +18,7 @@ pub(super) fn check(
     graded: &BTreeMap<&String, &Report>,
     decisions: &Decisions,
     results: &Path,
+    todos: &mut Vec<Todo>,
 ) -> Result<(), GradeError> {
     // An upload that matches no roster row may belong to a student who seems to have none. Such a
     // student's row is then compared with the last upload of the download.
@@ -39,7 +41,7 @@ pub(super) fn check(
                 None
             }
             Some(LatestUpload::Order(order)) => by_order(entry, order, last),
-            Some(LatestUpload::Time(time)) => by_time(entry, time, old.days_late, results),
+            Some(LatestUpload::Time(time)) => by_time(entry, time, old.days_late, results, todos),
             None => None,
         };
         let Some(conflict) = conflict else { continue };
@@ -105,6 +107,7 @@ fn by_time(
     time: String,
     old_days: Option<u32>,
     results: &Path,
+    todos: &mut Vec<Todo>,
 ) -> Option<String> {
     let earlier = entry.student.dated.as_ref();
     if earlier.is_some_and(|earlier| earlier.time == time) {
@@ -124,7 +127,10 @@ fn by_time(
         if old_days < days || (days < old_days && !entry.has_typed_days()) {
             return Some(facts);
         }
-        remark!("note    {}: {facts}; the download may be older than the export", entry.name);
+        todos.push(Todo {
+            what: format!("{}: {facts}; the download may be older than the export", entry.name),
+            run: "if it is, the same command with a new download".to_owned(),
+        });
     }
     entry.student.dated = Some(DatedCode { time, code });
     None

@@ -21,45 +21,45 @@ pub(super) fn tell(entries: &[Entry], roster: Option<&Roster>, is_one: bool) {
         |it: &Entry| it.needs_days_late() && it.sent().is_some_and(|upload| upload.is_late);
     if let Some(names) = those(&|it| is_marked(it) && it.student.days_late.is_none()) {
         remark!(
-            "roster: the download marks {names} as late; only a column `days_late` costs points"
+            "note    the download marks {names} as late; only a column `days_late` costs points"
         );
     }
     if let Some(names) = those(&|it| it.needs_days_late() && it.lateness() == Lateness::NoUpload) {
         remark!(
-            "roster: it is older than the upload of {names}, and does not say how late that is; \
+            "note    the roster is older than the upload of {names}, and does not say how late that is; \
              name a new export with --roster"
         );
     }
     if let Some(names) = those(&|it| it.needs_days_late() && it.lateness() == Lateness::Unreadable)
     {
         remark!(
-            "roster: it says in an unknown language how late {names} handed in; only a column \
+            "note    the roster says in an unknown language how late {names} handed in; only a column \
              `days_late` costs points"
         );
     }
     if let Some(names) = those(&|it| it.sent().is_some() && it.student.is_draft) {
-        remark!("roster: the upload of {names} is a draft that was not handed in; it is graded");
+        remark!("note    the upload of {names} is a draft that was not handed in; it is graded");
     }
     let unlisted = entries.iter().filter(|entry| entry.member.is_none());
-    advice(unlisted.filter_map(Entry::sent)).iter().for_each(|advice| remark!("roster: {advice}"));
+    advice(unlisted.filter_map(Entry::sent)).iter().for_each(|advice| remark!("note    {advice}"));
     let Some(roster) = roster else { return };
     let is_missing = |it: &Entry| matches!(it.work, Work::Nothing(Status::NotSubmitted, _));
     if !is_one && let Some(names) = those(&is_missing) {
-        remark!("roster: there is no submission of {names}");
+        remark!("note    there is no submission of {names}");
     }
     let doubled = roster.with_shared_id();
     if !doubled.is_empty() {
         remark!(
-            "roster: {} have no ID of their own, so a student may have two lines",
+            "note    {} have no ID of their own, so a student may have two lines",
             some_of(&doubled)
         );
     }
     let is_unlisted = |it: &Entry| it.sent().is_some() && it.member.is_none();
     if let Some(names) = those(&|it| is_unlisted(it) && it.cells.is_empty()) {
-        remark!("roster: it has no line for {names}; without one, nobody counts as late");
+        remark!("note    the roster has no line for {names}; without one, nobody counts as late");
     }
     if let Some(names) = those(&|it| is_unlisted(it) && !it.cells.is_empty()) {
-        remark!("roster: it has no line for {names}, so that of an earlier roster counts");
+        remark!("note    the roster has no line for {names}, so that of an earlier roster counts");
     }
 }
 
@@ -75,7 +75,9 @@ pub(super) fn tell_waiting(others: &[Entry], graded: &BTreeMap<&String, &Report>
     let waiting: Vec<&String> = others.iter().filter(has_other_days).map(|it| &it.name).collect();
     if !waiting.is_empty() {
         let names = some_of(&waiting);
-        remark!("roster: it has other days late for {names}; grade the whole class to apply them");
+        remark!(
+            "note    the roster has other days late for {names}; grade the whole class to apply them"
+        );
     }
 }
 

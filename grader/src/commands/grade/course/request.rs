@@ -48,7 +48,7 @@ impl Request<'_> {
                 let (roster, headings) = given.with_columns_of(&kept)?;
                 for heading in headings {
                     remark!(
-                        "roster: it has no column `{heading}`, so that of the last roster counts"
+                        "note    the roster has no column `{heading}`, so that of the last roster counts"
                     );
                 }
                 Some(roster)
@@ -56,7 +56,8 @@ impl Request<'_> {
             (Some(given), _) => Some(given),
             (None, kept) => {
                 let kept = kept?;
-                kept.iter().for_each(|it| remark!("roster: as before, `{}`", it.path.display()));
+                kept.iter()
+                    .for_each(|it| remark!("as before: the roster in `{}`", it.path.display()));
                 kept
             }
         };

@@ -12,6 +12,7 @@ use super::locate::{Located, locate};
 use super::request::Request;
 use super::{dates, notes};
 use crate::error::GradeError;
+use crate::reports::closing::Todo;
 use crate::results::ledger::{EXPORTS, Exports};
 use crate::results::{Report, Status, Subject};
 use crate::students::identity::{Identity, Key, Match, Proof, identify};
@@ -35,6 +36,7 @@ pub(crate) struct Course {
     pub(crate) outdated: Vec<String>,
     /// Changes to the decisions about which upload counts. `None` withdraws an earlier choice.
     pub(crate) choices: Vec<(Subject, Option<String>)>,
+    pub(crate) todos: Vec<Todo>,
 }
 
 /// A row of the roster, an upload, or both.
@@ -90,9 +92,10 @@ impl Course {
             is_class,
             decisions: &mut decisions,
             choices: Vec::new(),
+            todos: Vec::new(),
         };
         attempts.choose(&mut entries)?;
-        let choices = attempts.choices;
+        let Attempts { choices, mut todos, .. } = attempts;
         // A decision may have given a student an upload that matched no row. Drop that upload's own
         // entry.
         let taken: BTreeSet<String> =
@@ -113,7 +116,7 @@ impl Course {
             (_, None) => true,
         };
         let others: Vec<Entry> = entries.extract_if(.., |entry| !is_wanted(entry)).collect();
-        dates::check(&mut entries, &graded, &decisions, request.results)?;
+        dates::check(&mut entries, &graded, &decisions, request.results, &mut todos)?;
         notes::tell(&entries, roster.as_ref(), named.is_some());
         notes::tell_waiting(&others, &graded);
         let is_whole = others.iter().all(|entry| !graded.contains_key(&entry.name));
@@ -128,6 +131,7 @@ impl Course {
             is_whole,
             outdated,
             choices,
+            todos,
         })
     }
 }
