@@ -41,3 +41,9 @@ pub(crate) fn folders() -> String {
         _ => folders.concat(),
     }
 }
+
+/// Whether `path` is the manifest or a source of `krate`.
+pub(crate) fn is_compiled(krate: &str, path: &Path) -> bool {
+    let krate = Path::new(krate);
+    path == krate.join("Cargo.toml") || (path.starts_with(krate.join("src")) && is_source(path))
+}

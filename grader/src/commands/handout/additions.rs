@@ -7,21 +7,28 @@ use std::{fs, io};
 
 use lab_mutants::GUIDE_FILE;
 
-use super::files::{self, SKELETONS};
-use super::{changes, manifests, record};
+use super::{manifests, record};
 use crate::error::GradeError;
 use crate::lab::{layout, student_crates};
 use crate::support::files::is_litter;
 
-/// The added files, by their paths in a hand-out. None may take the place of a file of the lab.
-pub(super) fn find(project: &Path) -> Result<Vec<PathBuf>, GradeError> {
+pub(super) const SKELETONS: &str = "handout";
+/// The file in that folder with the members of a hand-out's workspace.
+pub(super) const MEMBERS: &str = "workspace.toml";
+
+/// The added files, by their paths in a hand-out. None may take the place of a file of the lab, such
+/// as those of the `framework`.
+pub(super) fn find(
+    project: &Path,
+    framework: impl Iterator<Item = String>,
+) -> Result<Vec<PathBuf>, GradeError> {
     let root = project.join(SKELETONS);
     let mut paths = Vec::new();
     collect(&root, Path::new(""), &mut paths)
         .map_err(|error| GradeError::NotRead { path: root, why: error.to_string() })?;
     paths.retain(|path| !is_of_lab(path));
     let made = [manifests::NAME, GUIDE_FILE].map(str::to_owned);
-    let places = Vec::from_iter(files::framework().chain(made));
+    let places = Vec::from_iter(framework.chain(made));
     let is_taken = |path: &&PathBuf| {
         record::is_bookkeeping(path) || places.iter().any(|place| path.starts_with(place))
     };
@@ -38,10 +45,10 @@ pub(super) fn find(project: &Path) -> Result<Vec<PathBuf>, GradeError> {
 /// Whether a hand-out gets this file of `handout/` in another way.
 fn is_of_lab(path: &Path) -> bool {
     let is_source = student_crates::is_source(path)
-        && student_crates::names().any(|krate| changes::is_compiled(krate, path));
+        && student_crates::names().any(|krate| student_crates::is_compiled(krate, path));
     let in_project = Path::new(SKELETONS).join(path);
     is_source
-        || path == Path::new(files::MEMBERS)
+        || path == Path::new(MEMBERS)
         || layout::handed_out().any(|place| in_project.starts_with(place))
 }
 

@@ -80,7 +80,7 @@ impl<'a> Changes<'a> {
             let krate = student_crates::names().find(|krate| path.starts_with(krate));
             match krate {
                 Some(krate) if !folder.join(krate).exists() => changes.changed.push(path),
-                Some(krate) if is_compiled(krate, &path) => {} // `add_crate` decides
+                Some(krate) if student_crates::is_compiled(krate, &path) => {} // `add_crate` decides
                 Some(krate) if is_left_alone(krate) => {}
                 Some(_) => changes.add_setting(path),
                 None if SETTINGS.iter().any(|it| path.starts_with(it)) => changes.add_setting(path),
@@ -165,11 +165,4 @@ impl<'a> Changes<'a> {
             }
         }
     }
-}
-
-/// Whether `path` is the manifest or a source of `krate`.
-pub(super) fn is_compiled(krate: &str, path: &Path) -> bool {
-    let krate = Path::new(krate);
-    path == krate.join(manifests::NAME)
-        || (path.starts_with(krate.join("src")) && student_crates::is_source(path))
 }

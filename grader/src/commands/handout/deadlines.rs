@@ -5,7 +5,7 @@ use std::path::Path;
 use lab_mutants::{Unfinished, apply};
 use lab_record::Note;
 
-use super::files::SKELETONS;
+use super::additions::SKELETONS;
 use super::runs::{Runs, report_wrong_runs, run_tests};
 use crate::build::workspace::sources_in;
 use crate::error::GradeError;

@@ -10,6 +10,7 @@ use lab_mutants::{Catalogue, GUIDE_FILE, guide};
 use lab_record::LETTERS;
 use lab_record::places::in_hand_out;
 
+use super::additions::{MEMBERS, SKELETONS};
 use super::record::Record;
 use super::stage::{self, Stage};
 use super::{additions, manifests, readme, unused};
@@ -18,10 +19,6 @@ use crate::error::GradeError;
 use crate::lab::points::Grading;
 use crate::lab::{STAGE_FILE, layout, optional, student_crates};
 use crate::support::files::{copy, copy_file, files_below, write_bytes};
-
-pub(super) const SKELETONS: &str = "handout";
-/// The file in that folder with the members of a hand-out's workspace.
-pub(super) const MEMBERS: &str = "workspace.toml";
 
 /// The files that [`layout`] lists, the settings of each student crate, and the page of each lab.
 fn copied() -> BTreeSet<String> {
@@ -68,7 +65,7 @@ pub(super) fn write(project: &Path, folder: &Path, stage: &Stage) -> Result<usiz
         return Err(GradeError::usage(why, "./grade.sh handout --help"));
     }
     check_hidden_tests(project)?;
-    let added = additions::find(project)?;
+    let added = additions::find(project, framework())?;
     let unused = unused::crates(project, &public)?;
     let common_bugs = guide(&Catalogue::read(project)?);
     fs::create_dir_all(folder).map_err(GradeError::not_written(folder))?;

@@ -6,8 +6,9 @@ use std::path::{Path, PathBuf};
 
 use lab_record::places::{FRAMEWORK_FOLDER, has_framework_folder, is_project};
 
+use super::additions::SKELETONS;
 use super::changes::{CARGO_SETTINGS, Changes};
-use super::{crate_manifest, files, lock_file, new_points};
+use super::{crate_manifest, lock_file, new_points};
 use crate::build::compat::{log_crate, new_names};
 use crate::build::workspace::sources_in;
 use crate::error::GradeError;
@@ -107,8 +108,7 @@ fn tell_what_stays(source: &Path, new: &Path, folder: &Path, changes: &Changes<'
         remark!("keeps   your edits of {}", some_of(&names(&changes.kept_pages)));
     }
     if !changes.held_back.is_empty() {
-        let skeletons =
-            if is_project(source) { source.join(files::SKELETONS) } else { source.into() };
+        let skeletons = if is_project(source) { source.join(SKELETONS) } else { source.into() };
         remark!(
             "keeps   {}, because you have worked on that crate; the newer skeleton is in `{}`",
             names(&changes.held_back).join(", "),

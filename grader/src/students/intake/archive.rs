@@ -13,7 +13,7 @@ use zip::result::ZipError;
 use zip::unstable::read::ZipIterable;
 
 use super::contents::{Contents, Kind};
-use super::format::{Format, START_BYTES};
+use super::format::{Format, first_bytes};
 use super::names::readable;
 use super::refusal::Refusal;
 
@@ -49,12 +49,6 @@ pub(super) fn walk(mut file: &File, contents: &mut Contents) -> Result<(), Refus
         from = Box::new(Cursor::new(start.clone()).chain(from));
     }
     Err(Refusal::CompressedTooOften { limit: GZIP_LAYERS_MAX })
-}
-
-pub(super) fn first_bytes(from: &mut (impl Read + ?Sized)) -> io::Result<Vec<u8>> {
-    let mut start = Vec::new();
-    from.take(START_BYTES).read_to_end(&mut start)?;
-    Ok(start)
 }
 
 fn walk_tar(from: impl Read, contents: &mut Contents) -> Result<(), Refusal> {

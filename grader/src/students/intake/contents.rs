@@ -6,9 +6,7 @@ use std::fs::File;
 use std::io::{self, Read};
 
 use super::allow_list::{Place, is_hidden, parts, place};
-use super::archive::first_bytes;
-use super::format::without_ending;
-use super::item::may_be_packed;
+use super::format::{first_bytes, may_be_packed, without_ending};
 use super::refusal::Refusal;
 use super::remarks::remarks;
 use super::sources::{Content, Sources, read};

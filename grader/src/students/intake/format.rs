@@ -1,5 +1,16 @@
 //! Recognises archives by their first bytes, because their names are often wrong.
 
+use std::io::{self, Read};
+
+/// The endings of files that come with submissions, or with their download.
+pub(super) const DOCUMENTS: [&str; 8] = ["pdf", "html", "htm", "yml", "yaml", "csv", "xls", "xlsx"];
+/// The endings of files that students attach to their code on a learning platform. Without a
+/// platform, such a file may be all that a student has sent, so it counts as a submission.
+pub(super) const ATTACHMENTS: [&str; 10] =
+    ["txt", "md", "rtf", "doc", "docx", "odt", "png", "jpg", "jpeg", "toml"];
+/// The endings of documents that are zip archives.
+pub(super) const OFFICE_FILES: [&str; 3] = ["xlsx", "docx", "odt"];
+
 /// The number of bytes that `Format::of` needs: the size of a tar header.
 pub(super) const START_BYTES: u64 = 512;
 
@@ -49,6 +60,26 @@ fn is_tar(start: &[u8]) -> bool {
     // The checksum itself counts as eight spaces.
     let found = sum(&block[..148]) + 8 * u32::from(b' ') + sum(&block[156..]);
     block[0] != 0 && header.cksum().is_ok_and(|written| written == found)
+}
+
+pub(super) fn first_bytes(from: &mut (impl Read + ?Sized)) -> io::Result<Vec<u8>> {
+    let mut start = Vec::new();
+    from.take(START_BYTES).read_to_end(&mut start)?;
+    Ok(start)
+}
+
+/// Whether the file `name`, which begins with the bytes `start`, may be packed code. Plain text and
+/// documents cannot.
+pub(super) fn may_be_packed(name: &str, start: &[u8]) -> bool {
+    let ending = ending(name);
+    if Format::of(start).is_some() {
+        return !OFFICE_FILES.contains(&&*ending);
+    }
+    start.contains(&0) && !DOCUMENTS.contains(&&*ending) && !ATTACHMENTS.contains(&&*ending)
+}
+
+pub(super) fn ending(name: &str) -> String {
+    name.rsplit_once('.').map_or(String::new(), |(_, ending)| ending.to_lowercase())
 }
 
 #[cfg(test)]

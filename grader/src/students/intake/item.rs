@@ -13,20 +13,11 @@ use super::allow_list::{is_litter, parts};
 use super::archive::kind_in_zip;
 use super::contents::{Contents, Kind};
 use super::folder;
-use super::format::{Format, START_BYTES};
+use super::format::{ATTACHMENTS, DOCUMENTS, Format, OFFICE_FILES, START_BYTES, ending};
 use super::names::readable;
 use super::refusal::Refusal;
 use crate::lab::student_crates::{BASE, STANDALONE};
 use crate::students::lms::{Class, Label};
-
-/// The endings of files that come with submissions, or with their download.
-const DOCUMENTS: [&str; 8] = ["pdf", "html", "htm", "yml", "yaml", "csv", "xls", "xlsx"];
-/// The endings of files that students attach to their code on a learning platform. Without a
-/// platform, such a file may be all that a student has sent, so it counts as a submission.
-const ATTACHMENTS: [&str; 10] =
-    ["txt", "md", "rtf", "doc", "docx", "odt", "png", "jpg", "jpeg", "toml"];
-/// The endings of documents that are zip archives.
-const OFFICE_FILES: [&str; 3] = ["xlsx", "docx", "odt"];
 
 #[derive(Clone, Debug)]
 pub(crate) struct Item {
@@ -211,20 +202,6 @@ impl Packed {
         };
         tops.into_iter().map(item).collect()
     }
-}
-
-/// Whether the file `name`, which begins with the bytes `start`, may be packed code. Plain text and
-/// documents cannot.
-pub(super) fn may_be_packed(name: &str, start: &[u8]) -> bool {
-    let ending = ending(name);
-    if Format::of(start).is_some() {
-        return !OFFICE_FILES.contains(&&*ending);
-    }
-    start.contains(&0) && !DOCUMENTS.contains(&&*ending) && !ATTACHMENTS.contains(&&*ending)
-}
-
-fn ending(name: &str) -> String {
-    name.rsplit_once('.').map_or(String::new(), |(_, ending)| ending.to_lowercase())
 }
 
 fn is_visible(name: &str) -> bool {
