@@ -1,5 +1,5 @@
-//! Applies the instructor's edits of `decisions.csv` in a results folder. This needs no
-//! submissions, and runs no test.
+//! Applies the instructor's edits of `decisions.csv` in a results folder, and the flags for its
+//! gradebook. This needs no submissions, and runs no test.
 
 use super::history::records_in;
 use super::outcome::Outcome;
@@ -13,7 +13,9 @@ pub(crate) fn decide(args: &DecideArgs) -> Result<u8, GradeError> {
     records_in(&args.results)?;
     Transaction::run(&args.results, &[], |ledger| {
         let before = publish::lines(ledger)?;
-        publish::publish(ledger, &before, Outcome::default())?.tell();
+        publish::remember_column(ledger, args.column.as_deref(), &args.scaling)?;
+        let outcome = Outcome { names_column: args.column.is_some(), ..Outcome::default() };
+        publish::publish(ledger, &before, outcome)?.tell();
         Ok(exit_code::ALL_PASSED)
     })
 }

@@ -1,28 +1,17 @@
-//! Warns when the points do not fit their gradebook column, or the learning platform may not import
-//! them.
+//! Explains the cells of a gradebook that differ from the points in the tables.
 
 use super::target::Target;
-use super::{number, part_names};
+use super::{class_maximum, number, part_names};
 use crate::results::Report;
 use crate::students::roster::parts_in;
 
-/// The warnings for one column. Each continues a sentence that begins with the column's heading.
+/// The notes for one column. Each continues a sentence that begins with the column's heading.
 pub(super) fn caveats(target: Target<'_>, reports: &[Report]) -> Vec<String> {
     let column = target.column;
-    let mut caveats: Vec<String> = column.caveat.iter().map(|it| (*it).to_owned()).collect();
-    let mut maxima = reports
-        .iter()
-        .filter(|it| it.is_final() && !it.has_excused_deadline())
-        .map(|it| it.score.points_max);
-    if let Some(theirs) = column.points_max
-        && let Some(ours) = maxima.find(|ours| *ours != theirs)
-    {
-        caveats.push(match target.scale {
-            Some(_) => format!("gets the points scaled from {ours} to {theirs}"),
-            None => format!(
-                "is out of {theirs}, and the grading out of {ours} points; --scale fits them"
-            ),
-        });
+    let mut caveats = Vec::new();
+    let ours = class_maximum(reports);
+    if let Some(theirs) = target.scale.filter(|theirs| *theirs != ours) {
+        caveats.push(format!("gets the points scaled from {} to {theirs}", number(ours)));
     }
     for report in reports.iter().filter(|it| it.has_excused_deadline() && it.decision.is_empty()) {
         let name = &report.submission;
@@ -30,10 +19,12 @@ pub(super) fn caveats(target: Target<'_>, reports: &[Report]) -> Vec<String> {
         let points_max = report.score.points_max;
         let scaled = number(target.points(report));
         caveats.push(match target.scale {
-            Some(_) => format!("gets {scaled} for {name}, who has {points} of {points_max} after an excuse"),
-            None => format!(
-                "gets {points} for {name}, out of only {points_max} because of an excuse; --scale fits them"
+            Some(_) => format!(
+                "gets {scaled} for {name}, who has {points} of {points_max} after an excuse"
             ),
+            None => {
+                format!("gets {points} for {name}, out of only {points_max} because of an excuse")
+            }
         });
     }
     for report in reports.iter().filter(|it| it.grade().is_some() && target.is_too_high(it)) {

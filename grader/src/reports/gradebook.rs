@@ -70,7 +70,7 @@ pub(crate) fn column<'a>(
     if let Some(heading) = remembered {
         return roster.column_as_before(heading);
     }
-    let column = roster.column_for(parts)?;
+    let column = roster.certain_column_for(parts)?;
     let points = final_points(reports);
     let zeroed = reports.iter().filter(|it| can_get_automatic_zero(roster.lms, it));
     let zeroed: BTreeSet<&str> = zeroed.filter_map(|it| Some(it.id()?.as_str())).collect();

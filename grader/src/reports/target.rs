@@ -74,7 +74,7 @@ impl Target<'_> {
             return Some(Ruling::Excused);
         }
         decimal(grade)
-            .filter(|points| 0.0 <= *points && self.column.caveat.is_none())
+            .filter(|points| 0.0 <= *points && self.column.shows_score)
             .map(Ruling::Points)
     }
 }

@@ -10,13 +10,9 @@ fn a_column_with_other_grades_is_never_guessed() {
     let class = Class::new();
     class.lab.write("one/bo_4102_900001_lab.zip", upload(false));
     for (headings, cells, why) in [
-        (
-            "Elections (1),Problem set 2a (2)",
-            ",9.50",
-            "`Problem set 2a` has other grades: ada_4101 9.5",
-        ),
+        ("Elections (1),Project 2a (2)", ",9.50", "`Project 2a` has other grades: ada_4101 9.5"),
         ("Elections (1),Quiz 12A (2)", ",", "no single column for 2A"),
-        ("Midterm (2)", "9.50", "`Midterm` has other grades"),
+        ("Midterm (2)", "9.50", "no single column for 2A"),
         ("Lab 2A (1),Quiz 2A (2)", "9.50,", "no single column for 2A"),
     ] {
         class.lab.write("export.csv", export(headings, [cells; 4]));
@@ -85,7 +81,7 @@ fn a_merge_keeps_what_a_later_export_shows_for_an_earlier_deadline() {
     }
 
     class.lab.write("total.csv", export("Labs (3)", [""; 4]));
-    for flags in ["--roster total.csv --column Labs", ""] {
+    for flags in ["--roster total.csv --column Labs --no-scale", ""] {
         class.run(&format!("merge results second --out term {flags}"));
         assert_eq!(
             class.imported("term/gradebook.csv", "Labs (3)"),
@@ -117,7 +113,7 @@ fn moodle_needs_a_new_worksheet_for_a_late_student_and_a_tick_for_a_correction()
 }
 
 #[test]
-fn blackboard_gets_quotes_and_a_warning_for_percentages() {
+fn blackboard_gets_quotes_and_no_points_for_a_column_of_percentages() {
     let class = Class::new();
     let heading = "Lab 2A [Total Pts: 10 Percentage] |88";
     class.lab.write(
@@ -125,7 +121,10 @@ fn blackboard_gets_quotes_and_a_warning_for_percentages() {
         format!("Last Name,First Name,Username,{heading}\nQuill,Ada,aq,Needs Grading\n"),
     );
     class.lab.write("one/Lab 2A_aq_attempt_2026-11-02-21-11-05_lab.zip", upload(false));
-    assert_says(&class.grade("one 2A --roster export.csv"), &["does not show a score"]);
+    assert_says(&class.grade("one 2A --roster export.csv"), &["does not display a score"]);
+    assert!(!class.path(ALL).exists());
+    class.lab.write("export.csv", class.lab.read(".roster").replace("Percentage", "Score"));
+    class.grade("one --roster export.csv");
     assert!(class.lab.read("gradebook.csv").ends_with("\"Quill\",\"Ada\",\"aq\",\"0\"\r\n"));
 }
 

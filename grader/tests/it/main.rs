@@ -9,6 +9,7 @@ mod canvas_class;
 mod cap;
 mod causes;
 mod class_page;
+mod columns;
 mod common;
 mod configuration;
 mod copies;

@@ -116,7 +116,7 @@ fn a_term_of_0_6_0_keeps_its_deadlines_when_one_is_corrected() {
     Release::unpack("0.6.0").copy("term", &lab.folder.path().join("term"));
     Release::unpack("0.6.0").copy("grading", &lab.folder.path().join("2A"));
     let totals = || lab.columns("term/gradebook.csv", &["ID", "Raft total (3303)"]).split_off(1);
-    let output = lab.run(&["merge", "2A", "--out", "term"]);
+    let output = lab.run(&["merge", "2A", "--out", "term", "--no-scale"]);
     // The export has a manually entered grade and an excused student. Release 0.6.0 ignored both in
     // the total.
     for change in ["ostrombo_4102 from 30 to 39", "perrindov_4105 from 45 to 30"] {
@@ -257,6 +257,7 @@ fn a_folder_without_settings_asks_for_the_flags_that_it_had() {
         assert_eq!(grade(flags).code, 0);
         assert_eq!(final_points(&lab, "results"), ["0", "15", "10", "15", "12"]);
     }
+    lab.run(&["decide", "results", "--no-scale"]);
     assert_eq!(lab.columns("results/gradebook-changes.csv", &["ID"]), ["", "4105"]);
 }
 

@@ -12,7 +12,7 @@ fn write_export(class: &Class, cells: [&str; 4]) {
 fn scaled_points_go_out_and_come_back() {
     let class = Class::graded();
     write_export(&class, ["10", "100", "8", ""]);
-    assert_says(&class.grade("download --roster new.csv"), &["--scale fits them"]);
+    assert_says(&class.grade("download --roster new.csv"), &["decide results --scale"]);
     assert_says(
         &class.grade("download --scale"),
         &["--scale from off to on", "scaled from 10 to 300"],
@@ -68,12 +68,15 @@ fn all_folders_of_a_column_have_the_same_scale() {
     class.grade("download 2B --roster new.csv --out second");
     for (text, row) in [
         ("download --roster new.csv --scale --out results", "4101 300"),
-        ("undo results", "4101 10"),
+        ("decide results --no-scale", "4101 10"),
     ] {
         class.run(text);
         class.run("merge results second --out term");
         assert_eq!(class.imported("term/gradebook.csv", LAB)[0], row);
     }
+    class.run("undo results --to 1");
+    class.run("merge results second --out term");
+    assert!(!class.path("term/gradebook.csv").exists(), "the term's copy does not decide it");
     class.lab.write("other-secret", "the secret of the second chance");
     class.grade(&format!("{DOV} 2A --roster new.csv --secret other-secret --scale --out again"));
     class.assert_stops(

@@ -153,8 +153,8 @@ impl Term {
 
     fn grade(&self, path: &str) -> GraderOutput {
         self.lab.write("export.csv", self.export());
-        let args =
-            [self.part, "--roster", "export.csv", "--secret", &format!("secret-{}", self.part)];
+        let secret = format!("secret-{}", self.part);
+        let args = [self.part, "--roster", "export.csv", "--secret", &secret, "--no-scale"];
         let output = run(self.lab.command(path, self.part, &args));
         assert!(output.code <= 1 && !output.err.contains("mixed"), "{}{}", output.out, output.err);
         output
@@ -254,7 +254,15 @@ fn grade_a_term(platform: Platform) {
         assert_eq!(term.column("term/scores.csv", "of"), ["12"; 4]);
     }
     if matches!(platform, Platform::Moodle | Platform::Gradescope) {
-        let output = term.lab.run(&["merge", "term", "--out", "term", "--roster", "export.csv"]);
+        let output = term.lab.run(&[
+            "merge",
+            "term",
+            "--out",
+            "term",
+            "--roster",
+            "export.csv",
+            "--no-scale",
+        ]);
         assert_eq!(
             output.err.contains("gets nothing for"),
             platform == Platform::Moodle,

@@ -71,7 +71,7 @@ pub(crate) struct GradeArgs {
     #[arg(long, value_name = "FILE", requires = "out")]
     pub(crate) roster: Option<PathBuf>,
 
-    /// The column of the export that gets the points [default: the one that names a graded part]
+    /// The column of the export that gets the points [default: one with a title like `Lab 2A`]
     #[arg(long, value_name = "TITLE", requires = "out")]
     pub(crate) column: Option<String>,
 

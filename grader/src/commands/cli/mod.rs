@@ -75,15 +75,23 @@ pub(crate) struct GoArgs {
     pub(crate) place: PlaceArgs,
 }
 
-/// Applies your edits of DIR/decisions.csv to all tables, reports and gradebooks.
+/// Applies your edits of DIR/decisions.csv, and your choice of a column, to all tables, reports and
+/// gradebooks.
 ///
 /// A row names a student, and sets the points, an adjustment, an excuse, the attempt that counts or the days
-/// late, or drops the student. docs/points.md describes the table.
+/// late, drops the student, or has a comment for them. docs/points.md describes the table.
 #[derive(Debug, Args)]
 pub(crate) struct DecideArgs {
     /// The folder of results
-    #[arg(value_name = "DIR")]
+    #[arg(id = "out", value_name = "DIR")]
     pub(crate) results: PathBuf,
+
+    /// The column of the export that gets the points
+    #[arg(long, value_name = "TITLE")]
+    pub(crate) column: Option<String>,
+
+    #[command(flatten)]
+    pub(crate) scaling: ScaleArgs,
 }
 
 /// Reverts the last command in a folder of results, with its settings.
@@ -149,7 +157,7 @@ pub(crate) struct ScaleArgs {
     #[arg(long, requires = "out")]
     pub(crate) scale: bool,
 
-    /// Forget the --scale that the folder of results remembers
+    /// In the gradebook, write the points as they are, even if that column has another maximum
     #[arg(long, requires = "out", conflicts_with = "scale")]
     pub(crate) no_scale: bool,
 }

@@ -145,11 +145,9 @@ fn merge_into(ledger: &mut Transaction, args: &MergeArgs) -> Result<Published, G
         names_column: args.column.is_some(),
         ..Outcome::default()
     };
-    let mut last_roster = None;
     if is_term {
         let (term, decisions) = merge_term(named, ledger)?;
         outcome.todos.extend(term.deadlines.iter().flat_map(|it| it.shares.missing()));
-        last_roster = term.last_roster().cloned();
         outcome.decisions = Some(decisions);
     } else {
         let mut sources = named.deadlines.pop().unwrap_or_default();
@@ -173,11 +171,7 @@ fn merge_into(ledger: &mut Transaction, args: &MergeArgs) -> Result<Published, G
         }
         ledger.write(ROSTER, &roster.bytes)?;
     }
-    let roster = Roster::kept_at(&ledger.path(ROSTER))?.or(last_roster);
-    publish::scale::remember(ledger, roster.as_ref(), &args.scaling)?;
-    if let Some(wanted) = &args.column {
-        publish::name_column(ledger, roster.as_ref(), wanted)?;
-    }
+    publish::remember_column(ledger, args.column.as_deref(), &args.scaling)?;
     publish::publish(ledger, &before, outcome)
 }
 

@@ -8,7 +8,8 @@ use super::draft::Draft;
 use super::scale;
 use crate::error::GradeError;
 use crate::reports::gradebook::{self, Sheet};
-use crate::reports::{feedback, files, lateness, part_names};
+use crate::reports::target::Target;
+use crate::reports::{class_maximum, feedback, files, lateness, number, part_names};
 use crate::results::ledger::{
     COLUMN, OFFERS, Offers, ROSTER, SCALE, SIMILARITIES, Similarities, Transaction,
 };
@@ -67,10 +68,11 @@ impl Draft<'_> {
             self.close_without_export(roster.as_ref(), &reports);
         }
         let roster = roster.filter(|it| it.layout.import.is_some() && !reports.is_empty());
-        let column = roster.as_ref().and_then(|roster| self.column(roster, &reports));
         let mut import = None;
-        if let (Some(roster), Some(column)) = (&roster, column) {
-            let target = scale::target(roster, column, &self.ledger.path(SCALE))?;
+        if let Some(roster) = &roster
+            && let Some(target) = self.target(roster, &reports)?
+        {
+            let column = target.column;
             import = Some((roster, target));
             self.ledger.write(COLUMN, column.heading.as_bytes())?;
             if self.outcome.export.is_some() && self.books.exports.has_later_one() {
@@ -96,13 +98,42 @@ impl Draft<'_> {
         Ok(reports)
     }
 
-    fn column<'a>(&mut self, roster: &'a Roster, reports: &[Report]) -> Option<&'a GradeColumn> {
+    /// The column for the points. `None` if the instructor must choose it, or how the points fit it.
+    fn target<'a>(
+        &mut self,
+        roster: &'a Roster,
+        reports: &[Report],
+    ) -> Result<Option<Target<'a>>, GradeError> {
         let remembered = fs::read_to_string(self.ledger.path(COLUMN)).ok();
         let parts = Vec::from_iter(part_names(reports));
         let column =
             gradebook::column(roster, remembered.as_deref(), &parts, reports, &self.books.offers);
-        let run = format!("{} --column TITLE", self.closing.commands.grade_class());
-        column.map_err(|why| self.closing.todo(format!("there is no gradebook: {why}"), run)).ok()
+        match column {
+            Ok(column) => self.fitting_target(roster, column, reports),
+            Err(why) => {
+                let run = format!(
+                    "{} --column 'TITLE'    # add --scale if its maximum is not {}",
+                    self.closing.commands.decide(),
+                    number(class_maximum(reports))
+                );
+                self.closing.todo(format!("there is no gradebook: {why}"), run);
+                Ok(None)
+            }
+        }
+    }
+
+    /// The target for `column`, unless the instructor must first say how the points fit it.
+    pub(super) fn fitting_target<'a>(
+        &mut self,
+        roster: &Roster,
+        column: &'a GradeColumn,
+        reports: &[Report],
+    ) -> Result<Option<Target<'a>>, GradeError> {
+        let file = self.ledger.path(SCALE);
+        let target = scale::target(roster, column, &file)?;
+        let decided = Vec::from_iter(reports.iter().map(|it| self.decided(&it.without_runs())));
+        let fit = scale::check_fit(target, &decided, &file, &self.closing.commands.decide());
+        Ok(fit.map(|()| target).map_err(|todo| self.closing.todos.push(todo)).ok())
     }
 
     /// Names the table with the grades, or asks for the export that a download needs.
@@ -143,7 +174,10 @@ pub(super) fn adopt_old_gradebook(
     let Ok(Some(roster)) = Roster::kept_at(&old(ROSTER)) else { return Ok(()) };
     let column = match fs::read_to_string(old(COLUMN)) {
         Ok(heading) => roster.column_as_before(&heading),
-        Err(_) => roster.column_for(&Vec::from_iter(part_names(before))),
+        Err(_) => match roster.layout.grades.as_slice() {
+            [only] => Ok(only),
+            _ => roster.column_for(&Vec::from_iter(part_names(before))),
+        },
     };
     let Ok(column) = column else { return Ok(()) };
     let mut offers = Offers::default();

@@ -16,6 +16,7 @@ mod term;
 
 use std::fs;
 
+use crate::commands::cli::ScaleArgs;
 use crate::commands::merge::deadlines::Term;
 use crate::commands::outcome::Outcome;
 use crate::error::GradeError;
@@ -52,6 +53,23 @@ pub(crate) fn name_column(
     let roster = roster.ok_or_else(|| GradeError::usage("--column needs a roster", instead))?;
     let column = roster.column_named(wanted).map_err(|why| GradeError::usage(why, instead))?;
     ledger.write(COLUMN, column.heading.as_bytes())
+}
+
+/// Remembers the flags for the gradebook, in a folder that has its results and its roster.
+pub(crate) fn remember_column(
+    ledger: &mut Transaction,
+    column: Option<&str>,
+    scaling: &ScaleArgs,
+) -> Result<(), GradeError> {
+    if column.is_none() && !scaling.scale && !scaling.no_scale {
+        return Ok(());
+    }
+    let roster = match Roster::kept_at(&ledger.path(ROSTER))? {
+        None => Term::read(&ledger.path(DEADLINES))?.and_then(|term| term.last_roster().cloned()),
+        kept => kept,
+    };
+    scale::remember(ledger, roster.as_ref(), scaling)?;
+    column.map_or(Ok(()), |wanted| name_column(ledger, roster.as_ref(), wanted))
 }
 
 /// The result of a committed command.

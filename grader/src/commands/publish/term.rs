@@ -2,11 +2,13 @@
 
 use std::collections::BTreeMap;
 use std::fs;
+use std::path::Path;
 
 use super::draft::Draft;
 use super::scale;
 use crate::commands::merge::deadlines::{Deadline, Joined, Term};
 use crate::error::GradeError;
+use crate::reports::closing::{Commands, Todo};
 use crate::reports::files;
 use crate::reports::gradebook::{self, Sheet};
 use crate::reports::target::Target;
@@ -77,7 +79,8 @@ impl Draft<'_> {
     ) -> Result<Vec<Report>, GradeError> {
         let exports = self.exports(term, roster, is_named)?;
         let assignments = assignments(term, roster)?;
-        for assignment in &assignments {
+        let misfits = Vec::from_iter(assignments.iter().map(|it| self.misfit(it)));
+        for (assignment, _) in assignments.iter().zip(&misfits).filter(|(_, it)| it.is_none()) {
             self.see(&exports, assignment.target.column);
             let reports = assignment.reports_behind(&self.books.exports)?;
             self.adopt(roster, assignment.target, &reports)?;
@@ -93,10 +96,10 @@ impl Draft<'_> {
             total = gradebook::column(roster, heading.as_deref(), &[], &totals, &self.books.offers);
         }
         let total = match total {
-            Ok(column) => Ok(scale::target(roster, column, &self.ledger.path(SCALE))?),
+            Ok(column) => Ok(self.fitting_target(roster, column, &totals)?),
             Err(why) => Err(why),
         };
-        if let Ok(target) = total
+        if let Ok(Some(target)) = total
             && assignments.iter().all(|it| it.target.column.key != target.column.key)
         {
             self.leave_earlier_column(target, &totals);
@@ -105,11 +108,18 @@ impl Draft<'_> {
         }
         let totals = self.decisions.apply(totals);
         match total {
-            Ok(target) => {
+            Ok(None) => {}
+            Ok(Some(target)) => {
                 self.write_gradebook(roster, vec![Sheet { target, reports: totals.clone() }])?
             }
             Err(_) if heading.is_none() && has_all_columns => {
-                self.write_assignments(roster, &assignments, &totals)?
+                if scale::is_on(&self.ledger.path(SCALE)) {
+                    assignments.iter().try_for_each(Assignment::check_scaled)?;
+                }
+                if misfits.iter().all(Option::is_none) {
+                    self.write_assignments(roster, &assignments, &totals)?;
+                }
+                self.closing.todos.extend(misfits.into_iter().flatten());
             }
             Err(why) => self.closing.todo(
                 format!("there is no gradebook: {why}"),
@@ -123,15 +133,28 @@ impl Draft<'_> {
         Ok(totals)
     }
 
+    /// What the instructor must decide before a deadline's points can go into its column. The
+    /// term's `--no-scale` decides it for all deadlines.
+    fn misfit(&self, assignment: &Assignment<'_>) -> Option<Todo> {
+        let Deadline { name, shares, .. } = assignment.deadlines[0];
+        let own = self.ledger.path(SCALE);
+        let file =
+            if scale::is_decided(&own) && !scale::is_on(&own) { &own } else { &shares.scale };
+        let decide = Commands::new(Path::new(&format!("RESULTS-{name}")), None).decide();
+        let todo =
+            scale::check_fit(assignment.target, &assignment.reports(), file, &decide).err()?;
+        Some(Todo {
+            what: format!("{}; decide it in the folder of {name}, and merge again", todo.what),
+            ..todo
+        })
+    }
+
     fn write_assignments(
         &mut self,
         roster: &Roster,
         assignments: &[Assignment<'_>],
         totals: &[Report],
     ) -> Result<(), GradeError> {
-        if scale::is_on(&self.ledger.path(SCALE)) {
-            assignments.iter().try_for_each(Assignment::check_scaled)?;
-        }
         for total in totals.iter().filter(|it| self.decisions.about(&it.subject()).grade.is_some())
         {
             let name = &total.submission;

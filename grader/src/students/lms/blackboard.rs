@@ -177,9 +177,6 @@ fn grade_column(table: &Table, at: usize) -> Option<GradeColumn> {
         title: title.to_owned(),
         key: id.to_owned(),
         points_max: MAXIMUM.find(details).and_then(|found| decimal(found.as_str())),
-        caveat: shows_other.then_some(
-            "does not show a score, but the file has points; set the column's display to Score \
-             before you import",
-        ),
+        shows_score: !shows_other,
     })
 }

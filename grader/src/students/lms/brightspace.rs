@@ -169,6 +169,6 @@ fn grade_column(table: &Table, at: usize) -> Option<GradeColumn> {
         title: title.to_owned(),
         key: title.to_owned(),
         points_max: MAXIMUM.captures(details).and_then(|found| decimal(&found[1])),
-        caveat: None,
+        shows_score: true,
     })
 }

@@ -235,6 +235,6 @@ fn grade_column(table: &Table, at: usize, maxima: Option<&Row>) -> Option<GradeC
         title: title.to_owned(),
         key: id.to_owned(),
         points_max: decimal(maximum),
-        caveat: None,
+        shows_score: true,
     })
 }

@@ -68,7 +68,7 @@ impl LearningPlatform for Gradescope {
                 title: table.heading(at).to_owned(),
                 key: "total score".to_owned(),
                 points_max: maximum.and_then(|at| table.cells(at).find_map(decimal)),
-                caveat: None,
+                shows_score: true,
             }],
             is_of_course: false,
             // Gradescope imports no scores. The file is for the gradebook of the course.

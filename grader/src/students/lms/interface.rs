@@ -133,8 +133,8 @@ pub(crate) struct GradeColumn {
     /// platform allows, of the title.
     pub(crate) key: String,
     pub(crate) points_max: Option<f64>,
-    /// The checks that the instructor must make before an import.
-    pub(crate) caveat: Option<&'static str>,
+    /// Whether its cells are points, and not percentages or letters.
+    pub(crate) shows_score: bool,
 }
 
 impl GradeColumn {

@@ -70,7 +70,7 @@ impl LearningPlatform for Moodle {
             title: table.heading(at).to_owned(),
             key: "grade".to_owned(),
             points_max: table.cells(maximum).find_map(decimal),
-            caveat: None,
+            shows_score: true,
         };
         Some(Layout {
             file: table.column(&["file"]),

@@ -12,6 +12,9 @@ use crate::students::lms::{Entered, GradeColumn};
 use crate::support::print::some_of;
 use crate::support::text::{folded, is_of_word};
 
+/// The beginnings of the words that mark a column as one for this lab.
+const LAB_WORDS: [&str; 5] = ["lab", "raft", "part", "project", "assignment"];
+
 /// The parts of the lab in the title of a column: `2A` in `Lab 2a`, and none in `Quiz 12A`.
 pub(crate) fn parts_in(column: &GradeColumn) -> Vec<String> {
     static WORD: LazyLock<Regex> =
@@ -54,13 +57,29 @@ impl Roster {
         self.only(&found, &format!("`{}`", shown(heading)))
     }
 
-    /// The only column whose title names one of these parts, or else the only column at all.
+    /// The only column whose title names one of these parts, or the column of an export that has a
+    /// single assignment.
     pub(crate) fn column_for(&self, parts: &[&str]) -> Result<&GradeColumn, String> {
-        let mut found = self.those(|it| parts_in(it).iter().any(|part| parts.contains(&&**part)));
-        if found.is_empty() && self.layout.grades.len() == 1 {
-            found = self.those(|column| parts_in(column).is_empty());
+        let names_part =
+            |it: &GradeColumn| parts_in(it).iter().any(|part| parts.contains(&&**part));
+        let found = self.those(|column| !self.layout.is_of_course || names_part(column));
+        let what = if parts.is_empty() { "the total".to_owned() } else { parts.join(", ") };
+        self.only(&found, &format!("for {what}"))
+    }
+
+    /// Like `column_for`, but fails if the title may as well be that of other work, such as `Quiz 2a`.
+    pub(crate) fn certain_column_for(&self, parts: &[&str]) -> Result<&GradeColumn, String> {
+        let column = self.column_for(parts)?;
+        let title = folded(&column.title);
+        let words =
+            Vec::from_iter(title.split(|it: char| !it.is_alphabetic()).filter(|it| 1 < it.len()));
+        let is_of_lab = words.is_empty()
+            || words.iter().any(|word| LAB_WORDS.iter().any(|it| word.starts_with(it)));
+        let has_only_these = parts_in(column).iter().all(|part| parts.contains(&&**part));
+        if !self.layout.is_of_course || (is_of_lab && has_only_these) {
+            return Ok(column);
         }
-        self.only(&found, &format!("for {}", parts.join(", ")))
+        self.only(&[], &format!("that is surely for {}", parts.join(", ")))
     }
 
     fn those(&self, is_it: impl Fn(&GradeColumn) -> bool) -> Vec<&GradeColumn> {
@@ -68,7 +87,10 @@ impl Roster {
     }
 
     fn only<'a>(&self, found: &[&'a GradeColumn], what: &str) -> Result<&'a GradeColumn, String> {
-        let title = |column: &GradeColumn| format!("`{}`", shown(&column.title));
+        let title = |column: &GradeColumn| {
+            let maximum = column.points_max.map_or(String::new(), |it| format!(" (of {it})"));
+            format!("`{}`{maximum}", shown(&column.title))
+        };
         let titles: Vec<String> = self.layout.grades.iter().map(title).collect();
         match found {
             [only] => Ok(only),
