@@ -73,9 +73,7 @@ pub(crate) fn text(all: &[Report]) -> String {
         let back = [points(report.score), format!("{not_passed}/{}", report.runs().count())];
         rows.push(front.into_iter().chain(of_parts).chain(back).collect());
     }
-    if reports.iter().any(|report| {
-        report.late.is_some() || report.points_of_term.is_some() || report.has_decisions()
-    }) {
+    if reports.iter().any(Report::has_final_column) {
         add_column(
             &mut rows,
             "final",

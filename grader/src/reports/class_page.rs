@@ -84,7 +84,7 @@ fn submission(report: &Report, columns: &Columns<'_>) -> Value {
     json!({
         "name": report.submission,
         "status": report.status.name(),
-        "message": report.message,
+        "message": report.open_doubt().map_or(report.message.clone(), |it| format!("no grade yet: {it}")),
         "roster": roster.collect::<Vec<_>>(),
         "points": report.shown_points(),
         "points_max": report.score.points_max,

@@ -27,9 +27,7 @@ const OWN: &[&str] = &[
 pub(crate) fn table(reports: &[Report]) -> String {
     let parts = part_names(reports);
     let of_roster = roster_columns(reports);
-    let has_final = reports
-        .iter()
-        .any(|it| it.late.is_some() || it.points_of_term.is_some() || it.has_decisions());
+    let has_final = reports.iter().any(Report::has_final_column);
     let unchecked = |report: &Report| Vec::from_iter(report.unchecked_rules()).join(" ");
     let mut remarks = vec![
         ("unchecked_rules", reports.iter().map(unchecked).collect()),
@@ -62,7 +60,7 @@ pub(crate) fn table(reports: &[Report]) -> String {
             known(score.points),
             number(score.points_max),
             number(score.points_undecided),
-            report.message.lines().next().unwrap_or_default().to_owned(),
+            message(report),
         ]);
         cells.extend(of_roster.iter().map(|column| report.enrolled(column).to_owned()));
         if has_final {
@@ -76,6 +74,13 @@ pub(crate) fn table(reports: &[Report]) -> String {
         rows.push(cells);
     }
     text(&rows)
+}
+
+fn message(report: &Report) -> String {
+    match report.open_doubt() {
+        Some(doubt) => format!("no grade yet: {doubt}"),
+        None => report.message.lines().next().unwrap_or_default().to_owned(),
+    }
 }
 
 /// The headings for the roster's columns. One that clashes with a column of the grader gets the

@@ -113,6 +113,7 @@ impl Feedback<'_> {
             report.submission.clone_from(&self.upload.person);
             report.student = None;
             report.late = None;
+            report.doubt = None;
             report.decision = Decision::default();
         }
         let mut files = pictures_of_causes(&report, folder);

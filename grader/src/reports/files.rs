@@ -24,7 +24,8 @@ pub(crate) fn write_submission(report: &Report, folder: &Path) -> Result<(), Gra
 }
 
 fn facts_beyond_log(report: &Report) -> String {
-    [report.decisions_in(ToString::to_string), report.decision.comment.clone()].concat()
+    let doubt = report.open_doubt().map_or("", |_| "in doubt");
+    [&report.decisions_in(ToString::to_string), doubt, &report.decision.comment].concat()
 }
 
 fn is_outdated(report: &Report, folder: &Path) -> bool {

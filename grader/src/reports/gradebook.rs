@@ -206,6 +206,9 @@ impl Gradebook<'_> {
                 if reports.get(id).is_some_and(|it| it.status.is_absent()) {
                     books.offers.add_missing(key, id);
                 }
+                let is_open = reports
+                    .get(id)
+                    .is_some_and(|it| it.open_doubt().is_some() || !it.status.is_absent());
                 let had_grade = || {
                     self.before
                         .iter()
@@ -213,7 +216,7 @@ impl Gradebook<'_> {
                 };
                 match books.offers.latest(key, id) {
                     _ if reports.get(id).is_some_and(|it| it.decision.is_dropped) => {}
-                    Some(earlier) if had_grade() => closing.todo(
+                    Some(earlier) if had_grade() && !is_open => closing.todo(
                         format!(
                             "{name} had {earlier} in an earlier gradebook, and has no grade now"
                         ),

@@ -103,7 +103,7 @@ fn roster_columns(reports: &[Report]) -> Vec<&str> {
 /// How late a submission is, what that costs, and how many points remain. `None` if it costs
 /// nothing, or if there are no points yet.
 fn late_penalty_text(report: &Report) -> Option<String> {
-    if report.is_incomplete || !report.status.has_points() {
+    if report.is_incomplete || !report.status.has_points() || report.open_doubt().is_some() {
         return None;
     }
     if report.decision.is_fixed() || !report.deadline_decisions.is_empty() {

@@ -202,6 +202,17 @@ pub(crate) fn summary(report: &Report) -> String {
 
 /// The result in one or two lines.
 pub(crate) fn headline(report: &Report) -> String {
+    if let Some(doubt) = report.open_doubt() {
+        let omitted = if doubt.is_about_lateness() {
+            "any late penalty"
+        } else {
+            "your instructor's decision"
+        };
+        return format!(
+            "Your grade is not final yet. Before {omitted}: {}",
+            outcome_of_runs(report)
+        );
+    }
     if !report.has_decisions() {
         return outcome_of_runs(report);
     }

@@ -1,6 +1,7 @@
 //! The final grade of a student: a function of the runs, the points file and the decision.
 
 use super::decision::{Decision, Ruling, Subject};
+use super::doubt::Doubt;
 use super::report::Report;
 use super::score::Score;
 use super::status::Status;
@@ -9,6 +10,10 @@ use crate::support::text::number;
 
 /// The grade of an excused student.
 pub(crate) const EXCUSED: &str = "excused";
+
+/// Extra credit stays below this multiple of the maximum. More is probably a typing error, or on
+/// the scale of the gradebook.
+const TIMES_THE_MAXIMUM: f64 = 1.5;
 
 impl Report {
     pub(crate) fn subject(&self) -> Subject {
@@ -27,7 +32,7 @@ impl Report {
             (Some(0), None) => self.late = self.late.and(Some(LatePenalty::new(0, &[]))),
             _ => {}
         }
-        self.points_final = self.shown_points();
+        self.points_final = self.final_cell();
         self
     }
 
@@ -51,17 +56,33 @@ impl Report {
         (!self.decision.is_excused()).then(|| self.final_points())
     }
 
+    /// Why the student has no grade yet, if no decision has settled that.
+    pub(crate) fn open_doubt(&self) -> Option<Doubt> {
+        let decision = &self.decision;
+        let points = self.final_points();
+        let is_typed = decision.grade.is_some() && !decision.has_reason(Decision::ENTERED);
+        if is_typed && TIMES_THE_MAXIMUM * self.score.points_max.max(1.0) < points {
+            return Some(Doubt::FarAboveMaximum(points));
+        }
+        let attempt = decision.attempt.as_ref().filter(|file| !self.has_upload(file));
+        let mut doubts =
+            attempt.cloned().map(Doubt::OtherAttempt).into_iter().chain(self.doubt.clone());
+        // No late penalty changes 0 points.
+        let is_moot = |doubt: &Doubt| doubt.is_about_lateness() && self.score.points == 0.0;
+        doubts.find(|doubt| !doubt.is_settled_by(decision) && !is_moot(doubt))
+    }
+
     /// The final points for a table that a script reads. `None` if they are not known.
     pub(crate) fn final_cell(&self) -> Option<f64> {
         let is_unknown = self.status.is_open() && !self.decision.is_fixed();
-        if is_unknown { None } else { self.shown_points() }
+        if is_unknown || self.open_doubt().is_some() { None } else { self.shown_points() }
     }
 
     /// The final points as text, or [`EXCUSED`]. `None` if the student has no grade, or none yet.
     pub(crate) fn grade(&self) -> Option<String> {
         let is_adjusted = self.decision.grade.is_some() && self.status == Status::NotSubmitted;
         let has_grade = self.is_final() || self.decision.is_fixed() || is_adjusted;
-        (has_grade && !self.decision.is_dropped)
+        (has_grade && !self.decision.is_dropped && self.open_doubt().is_none())
             .then(|| self.shown_points().map_or(EXCUSED.to_owned(), number))
     }
 
@@ -79,6 +100,14 @@ impl Report {
             tests.points_max / self.score.points_max.max(f64::MIN_POSITIVE)
         };
         tests.points + share * change
+    }
+
+    /// Whether the final grade can differ from the points of the tests.
+    pub(crate) fn has_final_column(&self) -> bool {
+        self.late.is_some()
+            || self.points_of_term.is_some()
+            || self.doubt.is_some()
+            || self.has_decisions()
     }
 
     pub(crate) fn has_decisions(&self) -> bool {

@@ -9,6 +9,7 @@ use serde::{Deserialize, Serialize};
 
 use super::cap;
 use super::decision::Decision;
+use super::doubt::Doubt;
 use super::score::Score;
 use super::status::Status;
 use super::test_report::TestReport;
@@ -83,6 +84,9 @@ pub(crate) struct Report {
     /// The percentages of the late policy.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) late_policy: Option<Vec<u32>>,
+    /// What was in doubt when the student was graded. A decision may have settled it since.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(crate) doubt: Option<Doubt>,
     /// A hash of the secret for the seeds. Only the log stores it.
     #[serde(skip)]
     pub(crate) secret: Option<String>,
@@ -236,6 +240,7 @@ impl Report {
         report.parts.iter_mut().for_each(|part| part.tests.retain(|test| !test.is_hidden));
         report.parts.retain(|part| !part.tests.is_empty());
         report.decision = Decision::default();
+        report.doubt = None;
         report.is_real_left_out = false;
         report.finish(report.interrupted);
         report

@@ -4,6 +4,7 @@
 use std::collections::BTreeSet;
 
 use super::decision::{Decision, Ruling};
+use super::doubt::Doubt;
 use super::report::{Report, worst_code};
 use super::score::Score;
 use super::status::Status;
@@ -23,6 +24,7 @@ impl Report {
         report.similarity = None;
         report.roster.clear();
         report.late = None;
+        report.doubt = None;
         report.student = None;
         report.decision = Decision::default();
         report.points_final = None;
@@ -54,6 +56,7 @@ impl Report {
         let judged = [Status::Graded, Status::DoesNotCompile, Status::Refused];
         term.status = open.into_iter().chain(judged).find(has).unwrap_or(Status::NotSubmitted);
         term.is_incomplete = counting().any(|it| it.is_incomplete && !it.decision.is_fixed());
+        term.doubt = counting().find_map(Report::open_doubt).map(|_| Doubt::InDeadline);
         term.message = Vec::from_iter(counting().filter_map(Report::message_in_term)).join("; ");
 
         deadlines.into_iter().for_each(|deadline| term.add_deadline(deadline));

@@ -1,19 +1,9 @@
 //! A grade that the learning platform may have computed itself is not adopted as a decision. Any
 //! other changed grade is.
 
-use std::fs;
-
 use crate::canvas_class::{
     ALL, CHANGES, Class, DOV, FLAGS, LAB, assert_says, export, grade_with, upload,
 };
-
-fn with_cyd_marked_late() -> Class {
-    let class = Class::new();
-    let [from, to] =
-        ["", "_LATE"].map(|mark| class.path(&format!("download/cyd{mark}_4103_900001_lab.zip")));
-    fs::rename(from, to).expect("her upload");
-    class
-}
 
 fn decided(class: &Class) -> Vec<String> {
     class.lab.columns("results/decisions.csv", &["student"])
@@ -21,7 +11,7 @@ fn decided(class: &Class) -> Vec<String> {
 
 #[test]
 fn a_zero_is_automatic_only_for_a_student_without_a_punctual_upload() {
-    let class = with_cyd_marked_late();
+    let class = Class::new();
     class.lab.write("download/4104.zip", upload(true));
     let output = grade_with(&class, "download 2A", ["", "", "0.00", "0.00"]);
     assert_says(
@@ -38,7 +28,7 @@ fn a_zero_is_automatic_only_for_a_student_without_a_punctual_upload() {
 
 #[test]
 fn a_late_deduction_fixes_no_grade() {
-    let class = with_cyd_marked_late();
+    let class = Class::new();
     class.grade(&format!("download {FLAGS}"));
     let output = grade_with(&class, "download", ["6.00", "0", "6.00", ""]);
     assert_says(
@@ -67,7 +57,7 @@ fn a_late_deduction_fixes_no_grade() {
 
 #[test]
 fn the_instructor_can_choose_either_reading() {
-    let class = with_cyd_marked_late();
+    let class = Class::new();
     class.grade(&format!("download {FLAGS}"));
     let output = grade_with(&class, "download", ["10", "0", "6", ""]);
     assert_says(&output, &["unless you add --overwrite", "set `points` to 6"]);
@@ -159,7 +149,7 @@ fn brightspace_gives_zeros_and_caps() {
         let headings =
             "OrgDefinedId,Last Name,First Name,Lab 2A Points Grade <Numeric MaxPoints:10>";
         class.lab.write("export.csv", format!("{headings}\n#1,Quill,Ada,{cell}\n"));
-        class.grade(&format!("all {FLAGS}"))
+        class.grade("all 2A --roster export.csv")
     };
     class.lab.write("results/decisions.csv", "student,adjustment\n1,2\n");
     assert_says(&grade("0"), &["the zero for missing work"]);
@@ -180,7 +170,7 @@ fn brightspace_gives_zeros_and_caps() {
 
 #[test]
 fn a_term_repeats_no_old_grade_in_a_hidden_cell() {
-    let class = with_cyd_marked_late();
+    let class = Class::new();
     grade_with(&class, "download 2A", ["10", "", "0", ""]);
     class.lab.write("hidden.csv", export("Lab 2A (1),Lab 2B (2)", ["N/A,", ",", "N/A,", ","]));
     class.grade("download 2B --roster hidden.csv --out second");
@@ -190,7 +180,7 @@ fn a_term_repeats_no_old_grade_in_a_hidden_cell() {
 
 #[test]
 fn a_deducted_cell_is_left_alone_once_it_shows_the_correction() {
-    let class = with_cyd_marked_late();
+    let class = Class::new();
     class.grade(&format!("download {FLAGS}"));
     grade_with(&class, "download", ["10", "0", "6", ""]);
     class.decide("results", "student,points\ncyd,7\n");
@@ -207,7 +197,7 @@ fn a_deducted_cell_is_left_alone_once_it_shows_the_correction() {
 
 #[test]
 fn a_grade_that_is_not_imported_yet_stays_in_the_gradebook() {
-    let class = with_cyd_marked_late();
+    let class = Class::new();
     class.grade(&format!("download {FLAGS}"));
     grade_with(&class, "download", ["", "", "0", ""]);
     assert_eq!(class.imported(ALL, LAB)[2], "4103 8", "the first export was older than the zero");

@@ -16,7 +16,7 @@ fn the_column_file_chooses_an_attempt() {
     class
         .lab
         .write("export.csv", format!("Last Name,First Name,Username,file\nQ,Ada,aq,{}\n", name(2)));
-    assert_says(&class.grade(&format!("all {FLAGS}")), &["counts as you have chosen"]);
+    assert_says(&class.grade("all 2A --roster export.csv"), &["counts as you have chosen"]);
     assert_eq!(class.finals("results"), ["10"]);
 }
 
@@ -54,7 +54,7 @@ fn an_attempt_in_the_table_stays_for_good() {
     );
     assert_says(
         &class.decide("results", "student,attempt\nada,other.zip\n"),
-        &["does not count for ada_4101 yet"],
+        &["no grade for ada_4101: the attempt `other.zip` is not graded yet"],
     );
     class.assert_stops("results", class.grading("download"), &["neither in the download nor"]);
 }

@@ -64,11 +64,21 @@ impl Class {
             export("Lab 2A (1),Lab 2B (2),days_late", [",,", ",,", ",,2", ",,"]),
         );
         for (name, is_good) in NAMES.into_iter().zip([true, false, true]) {
+            let name = name.replace("cyd_", "cyd_LATE_");
             lab.write(&format!("download/{name}_900001_lab.zip"), upload(is_good));
         }
         lab.write("late/bo_4102_900002_lab.zip", upload(true));
         lab.write("late/dov_4104_900003_lab.zip", upload(true));
         Class { lab }
+    }
+
+    /// The class of `new`, but Cyd's upload is on time.
+    pub(crate) fn punctual() -> Self {
+        let class = Class::new();
+        let [from, to] = ["_LATE", ""]
+            .map(|mark| class.path(&format!("download/cyd{mark}_4103_900001_lab.zip")));
+        fs::rename(from, to).expect("her upload");
+        class
     }
 
     /// The class of `new`, after its first grading into `results`.

@@ -85,7 +85,7 @@ fn a_group_on_canvas_reads_nothing_about_a_single_member() {
 #[test]
 fn partners_on_canvas_who_are_graded_individually_read_no_decision_and_no_late_penalty() {
     let class = Class::new();
-    for name in ["ada_4101", "bo_4102", "cyd_4103"] {
+    for name in ["ada_4101", "bo_4102", "cyd_LATE_4103"] {
         class.lab.write(&format!("group/{name}_900001_lab.zip"), upload(true));
     }
     // The export says that cyd is late.

@@ -23,7 +23,7 @@ fn a_column_with_other_grades_is_never_guessed() {
 
 #[test]
 fn excuses_and_grades_by_hand_stay_and_are_listed() {
-    let class = Class::new();
+    let class = Class::punctual();
     class.lab.write("export.csv", export(LAB, ["7.50", "EX", "", "3"]));
     let output = class.grade(&format!("download {FLAGS} --column 2A"));
     assert_says(
@@ -70,7 +70,8 @@ fn a_second_import_has_only_the_corrections() {
 
 #[test]
 fn a_merge_keeps_what_a_later_export_shows_for_an_earlier_deadline() {
-    let class = Class::graded();
+    let class = Class::punctual();
+    class.grade("download 2A --roster export.csv");
     class.lab.write("export.csv", export("Lab 2A (1),Lab 2B (2)", ["10.00,", "EX,", "9.00,", ","]));
     class.grade(&format!("download {} --out second", FLAGS.replace("2A", "2B")));
     for (folders, out) in [("results second", "term"), ("second results", "reversed")] {
@@ -106,10 +107,10 @@ fn moodle_needs_a_new_worksheet_for_a_late_student_and_a_tick_for_a_correction()
     class.lab.write("later/Bo_2_assignsubmission_file/lab.zip", upload(true));
     class.grade(&format!("moodle {FLAGS}"));
     let output = class.grade("later/Bo_2_assignsubmission_file");
-    assert_says(&output, &["is older than the upload of Bo_2", "Allow updating records"]);
+    assert_says(&output, &["no grade for Bo_2: the late policy needs the days late"]);
     class.lab.write("export.csv", worksheet("Submitted for grading - 2 days 10 hours late"));
     let output = class.grade("later/Bo_2_assignsubmission_file --roster export.csv");
-    assert_says(&output, &["Bo_2 from 10 to 8: 3 days late"]);
+    assert_says(&output, &["Bo_2 from 10 (not final) to 8: 3 days late", "Allow updating records"]);
 }
 
 #[test]
@@ -152,8 +153,8 @@ fn an_old_export_takes_nothing_back() {
 #[test]
 fn a_penalty_that_was_waived_by_hand_stays_waived() {
     let class = Class::new();
-    grade_with(&class, "download 2A --grading late.toml", [""; 4]);
-    class.grade("download --roster export.csv");
+    grade_with(&class, "download 2A", [""; 4]);
+    class.grade("download --roster export.csv --grading late.toml");
     assert_says(
         &grade_with(&class, "download", ["10", "0", "10", ""]),
         &["adopted cyd_4103", "may only have skipped an import"],
@@ -213,7 +214,7 @@ fn a_grade_by_hand_does_not_replace_a_decision() {
 
 #[test]
 fn the_grades_of_a_wrong_column_leave_with_it() {
-    let class = Class::new();
+    let class = Class::punctual();
     class.lab.write("export.csv", export("Lab 2A (1),Quiz (2)", [",3"; 4]));
     class.grade(&format!("download {FLAGS} --column Quiz"));
     class.grade("download --column 2A");
@@ -222,7 +223,8 @@ fn the_grades_of_a_wrong_column_leave_with_it() {
 
 #[test]
 fn deleting_an_adopted_grade_leaves_the_instructors_row() {
-    let class = Class::graded();
+    let class = Class::punctual();
+    class.grade(&format!("download {FLAGS}"));
     class.decide("results", "student,adjustment,days_late\ncyd,-2,1\n");
     grade_with(&class, "download", ["10", "0", "7", ""]);
     grade_with(&class, "download", ["10", "0", "5", ""]);

@@ -83,7 +83,7 @@ fn old_code_does_not_pay_for_a_new_upload_on_gradescope() {
         class.lab.write(
             "export.csv",
             format!(
-                "Name,SID,Total Score,Submission ID,Lateness (H:M:S)\nAda,1,,{row}\nBo,2,,302,\n"
+                "Name,SID,Total Score,Submission ID,Lateness (H:M:S)\nAda,1,,{row}\nBo,2,,302,00:00:00\n"
             ),
         )
     };
@@ -174,7 +174,8 @@ fn a_mailed_file_does_not_pay_for_a_later_upload() {
     class.lab.write("export.csv", format!("{GRADESCOPE}\nAda,20261,,301,58:00:00\nBo,2,,302,\n"));
     class.grade(&format!("all {FLAGS}"));
     class.grade(&format!("all {FLAGS}"));
-    assert_eq!(class.finals("results")[0], "10");
+    assert_eq!(class.finals("results")[0], "", "nothing says how late the mail was");
+    assert!(!class.lab.read("scores.csv").contains("3 days late"));
 }
 
 #[test]
@@ -191,14 +192,14 @@ fn a_whole_day_on_moodle_hides_the_minutes_after_it() {
 #[test]
 fn notes_name_only_the_late_uploads_that_cost_nothing() {
     let class = Class::new();
-    class.lab.write("download/dov_LATE_4104_900003_lab.zip", upload(false));
+    class.lab.write("download/dov_LATE_4104_900003_lab.zip", upload(true));
     let output = class.grade("download 2A --grading late.toml");
-    assert_says(&output, &["no roster says how late dov_4104 handed in"]);
-    class.decide("results", "student,days_late\ndov_4104,2\n");
+    assert_says(&output, &["no grade for cyd_4103, dov_4104"]);
+    class.decide("results", "student,days_late\ndov_4104,2\ncyd_4103,0\n");
     let output = class.grade("download").err;
-    assert!(!output.contains("roster:") && !output.contains("no late policy"), "{output}");
+    assert!(!output.contains("no grade for") && !output.contains("no late policy"), "{output}");
 
-    let note = "dov_4104 handed in late, but these results have no late policy";
+    let note = "cyd_4103, dov_4104 handed in late, but these results have no late policy";
     assert_says(&class.grade("download 2B --out second"), &[note]);
     assert_says(&class.run("merge results second"), &[&format!("2B: {note}")]);
 }

@@ -112,7 +112,12 @@ fn other_tests_are_refused_and_undo_takes_back_the_last_command() {
     let output = class.run("undo results");
     assert_says(
         &output,
-        &["undo    command 3: ", "wrong.csv", "ada_4101 from 9 to 10", "cyd_4103 from 10 to 8"],
+        &[
+            "undo    command 3: ",
+            "wrong.csv",
+            "ada_4101 from 9 (not final) to 10",
+            "cyd_4103 from 10 (not final) to 8",
+        ],
     );
     let now = class.files("results");
     let is_back = |(path, bytes): (&std::path::PathBuf, &Vec<u8>)| {

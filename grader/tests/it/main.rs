@@ -18,6 +18,7 @@ mod course_project;
 mod deadlines;
 mod decisions;
 mod defaults;
+mod doubts;
 mod drawing;
 mod ended_early;
 mod feedback;

@@ -23,13 +23,13 @@ fn every_file_shows_the_points_that_a_late_submission_loses() {
     lab.write("points.toml", format!("{POINTS}{POLICY}"));
     let output = lab.grade(&[]);
     assert!(output.err.contains("note    there is no submission of dan"), "{}", output.err);
-    assert!(output.err.contains("the roster has no line for cleo;"), "{}", output.err);
+    assert!(output.err.contains("no grade for cleo"), "{}", output.err);
     let scores = lab.read("scores.csv");
     let expected = "\
         submission,status,2A,total,of,undecided,message,student_id,days_late,percent_off,final,grader_lateness\r\n\
         ann,graded,10,10,10,0,,007,0,0,10,\r\n\
         bob,graded,10,10,10,0,,008,3,25,7.5,3 days late\r\n\
-        cleo,graded,10,10,10,0,,,,,10,\r\n\
+        cleo,graded,10,10,10,0,\"no grade yet: the late policy needs the days late, and the roster lacks them\",,,,,\r\n\
         dan,no submission,0,0,10,0,no file was found,009,,,0,\r\n";
     assert_eq!(scores, expected);
     let late = "3 days late: 25 % off, which leaves 7.5 points";
@@ -46,7 +46,7 @@ fn every_file_shows_the_points_that_a_late_submission_loses() {
     let lines = lab.columns("results/scores.csv", &["submission", "student_id", "final"]);
     assert_eq!(
         lines,
-        ["ann 007 10", "bob  9", "cleo  10"],
+        ["ann 007 10", "bob  9", "cleo  "],
         "a student without a row keeps the old one"
     );
     assert!(
@@ -57,7 +57,7 @@ fn every_file_shows_the_points_that_a_late_submission_loses() {
 
     // Without `--roster`, the grader must not go back to the roster among the submissions.
     lab.grade(&[]);
-    assert_eq!(lab.columns("results/scores.csv", &["final"]), ["10", "9", "10"]);
+    assert_eq!(lab.columns("results/scores.csv", &["final"]), ["10", "9", ""]);
 }
 
 #[test]
@@ -66,7 +66,7 @@ fn the_grader_reports_a_policy_without_a_roster() {
     lab.write("points.toml", format!("{POINTS}{POLICY}"));
     lab.write("submissions/roster.csv", "file,student_id\nann,007\n");
     let output = lab.grade(&[]);
-    assert!(output.err.contains("note    no roster says how late"), "{}", output.err);
+    assert!(output.err.contains("no grade for ann, bob, cleo"), "{}", output.err);
 }
 
 #[test]

@@ -59,7 +59,7 @@ fn a_suggestion_gives_points_when_it_is_confirmed_and_none_when_that_is_correcte
 
 #[test]
 fn the_files_of_a_submission_on_canvas_belong_together() {
-    let class = Class::new();
+    let class = Class::punctual();
     let wrong = zip(&[("raft/src/lib.rs", PANICKING)]);
     class.lab.write("download/ada_4101_900002_logs.7z", b"7z\xbc\xaf\x27\x1c\0\x04");
     class.lab.write("download/ada_4101_900003_kvraft.zip", zip(&[("kvraft/src/lib.rs", "")]));
@@ -87,6 +87,7 @@ fn a_file_that_came_by_mail_counts_until_another_is_named() {
     class.lab.write("mail/4102.zip", upload(true));
     class.grade("mail/4102.zip");
     assert_says(&class.grade("download"), &["`4102.zip` still counts"]);
+    class.decide("results", "student,days_late\nbo,0\n");
     assert_eq!(class.finals("results"), ["10", "10", "8", "0"]);
 }
 

@@ -5,8 +5,9 @@ use std::collections::BTreeMap;
 use crate::commands::grade::course::Entry;
 use crate::commands::outcome::Outcome;
 use crate::error::GradeError;
+use crate::reports::closing::Todo;
 use crate::results::ledger::Transaction;
-use crate::results::{Report, Status, Workplace};
+use crate::results::{Doubt, Report, Status, Workplace};
 use crate::support::print::{remark, some_of};
 
 /// The results of one student, after all runs.
@@ -33,35 +34,32 @@ pub(super) fn announce(students: &[(&Entry, Workplace)]) {
     }
 }
 
-/// Warns about students who have sent new code, but whose days late still refer to the old code.
-pub(super) fn tell_old_lateness(students: &[(&Entry, Workplace)]) {
-    let is_new = |place: &Workplace| place.change.as_ref().is_some_and(|it| it.upload.is_some());
-    let those = students.iter().filter(|(it, place)| {
-        it.student.days_late.is_some() && !it.is_lateness_decided && is_new(place)
-    });
-    let names: Vec<&String> = those.map(|(entry, _)| &entry.name).collect();
-    if !names.is_empty() {
-        remark!(
-            "note    the roster is older than the upload of {}, so the days late are those of the earlier \
-             upload; name a new one with --roster",
-            some_of(&names)
-        );
-    }
-}
-
 /// Adds the new results to the transaction. A student who was not graded because the machine failed
-/// keeps the old results.
+/// keeps the old results. `outdated` has the students whose old results are not for their latest
+/// upload.
 pub(super) fn include(
     students: Vec<Graded<'_>>,
     ledger: &mut Transaction,
+    outdated: &mut BTreeMap<String, Doubt>,
 ) -> Result<Outcome, GradeError> {
     let mut outcome = Outcome::default();
-    let mut waiting = Vec::new();
     let reasons = &mut outcome.reasons.of_students;
     for Graded { entry, report, place } in students {
         if report.status == Status::NotGraded && (place.has_results || !entry.replaces.is_empty()) {
-            waiting.push(&entry.name);
+            let why = report.message.lines().next().unwrap_or_default().to_owned();
+            if place.change.is_some_and(|change| change.upload.is_some()) {
+                outdated.insert(entry.name.clone(), Doubt::LaterUpload(why));
+            } else {
+                let what = format!("{} could not be graded again: {why}", entry.name);
+                outcome
+                    .todos
+                    .push(Todo { what, run: "the same command, when that is solved".to_owned() });
+            }
             continue;
+        }
+        // Regrading the kept sources does not help with a later upload.
+        if entry.sent().is_some() {
+            outdated.remove(&entry.name);
         }
         ledger.include(&entry.name);
         if let Some(change) = place.change {
@@ -73,9 +71,6 @@ pub(super) fn include(
             reasons.insert(name.clone(), vec![format!("it was a further line of {}", entry.name)]);
         }
         outcome.fresh.push(report);
-    }
-    if !waiting.is_empty() {
-        remark!("note    the tables keep the old results of {}", some_of(&waiting));
     }
     Ok(outcome)
 }

@@ -19,7 +19,6 @@ mod setting;
 pub(crate) mod submission;
 
 use std::collections::BTreeMap;
-use std::fs;
 use std::path::Path;
 use std::sync::Arc;
 
@@ -34,7 +33,7 @@ use crate::error::GradeError;
 use crate::exit_code;
 use crate::reports::{autolab, class, files, terminal};
 use crate::results::ledger::{DEADLINES, ROSTER, SETTINGS, Settings, Transaction};
-use crate::results::{self, Report};
+use crate::results::{self, Doubt, Report};
 use crate::run::plan::ClockChoice;
 use crate::run::runner::Runner;
 use crate::run::seeds::Seeds;
@@ -42,7 +41,7 @@ use crate::run::selection::select;
 use crate::sandbox::Sandbox;
 use crate::students::roster::Roster;
 use crate::support::interrupt::interrupted;
-use crate::support::print::{self, remark, say, some_of};
+use crate::support::print::{self, remark, say};
 use builds::Builder;
 use changes::Graded;
 use groups::{Group, sent_names};
@@ -125,6 +124,7 @@ fn grade_folder(args: &GradeArgs, ledger: &mut Transaction) -> Result<u8, GradeE
         outdated,
         choices,
         todos,
+        with_new_days,
     } = Course::list(&request)?;
     let results = recall::Folder {
         path: &out,
@@ -163,10 +163,7 @@ fn grade_folder(args: &GradeArgs, ledger: &mut Transaction) -> Result<u8, GradeE
         Work::Kept(earlier) => setting.can_grade_again(earlier),
         _ => true,
     });
-    let is_roster_old =
-        roster.as_ref().map(|it| &it.bytes) == fs::read(out.join(ROSTER)).ok().as_ref();
-    let (students, built_count) =
-        grade_groups(&groups, &before, &setting, &mut builder, &runner, is_roster_old)?;
+    let (students, built_count) = grade_groups(&groups, &before, &setting, &mut builder, &runner)?;
     let shown = students.iter().filter(|it| !is_one || !it.report.status.is_absent());
     let mut shown: BTreeMap<String, Report> =
         shown.map(|it| (it.entry.name.clone(), it.report.clone())).collect();
@@ -179,17 +176,23 @@ fn grade_folder(args: &GradeArgs, ledger: &mut Transaction) -> Result<u8, GradeE
         return Ok(exit_code::INTERRUPTED);
     }
 
-    let settings =
+    let mut settings =
         Settings { hidden_hash: builder.framework.hidden_hash(), overruled_roster, ..settings };
-    ledger.write(SETTINGS, &settings.bytes())?;
     let export = roster.as_ref().filter(|it| it.path != out.join(ROSTER)).map(Roster::fingerprint);
     roster.map_or(Ok(()), |roster| ledger.write(ROSTER, &roster.bytes))?;
     outdated.iter().try_for_each(|name| ledger.remove(name))?;
-    let outcome = changes::include(students, ledger)?;
+    let outcome = changes::include(students, ledger, &mut settings.outdated)?;
+    settings.outdated.retain(|_, doubt| *doubt != Doubt::NewDaysLate);
+    if plan.grading.late().is_some() {
+        for name in with_new_days {
+            settings.outdated.entry(name).or_insert(Doubt::NewDaysLate);
+        }
+    }
+    ledger.write(SETTINGS, &settings.bytes())?;
     let outcome = Outcome {
         export,
         choices,
-        todos,
+        todos: [todos, outcome.todos].concat(),
         download: is_class.then(|| folder.to_owned()),
         named: (!is_class).then(|| sent_names(&groups)),
         names_column: args.column.is_some(),
@@ -229,9 +232,7 @@ fn grade_groups<'a>(
     setting: &Setting<'_>,
     builder: &mut Builder<'_>,
     runner: &Runner,
-    is_roster_old: bool,
 ) -> Result<(Vec<Graded<'a>>, usize), GradeError> {
-    let plan = setting.plan;
     let mut submissions = Vec::new();
     let mut places = Vec::new();
     for group in groups {
@@ -241,19 +242,6 @@ fn grade_groups<'a>(
         places.push((&group.first, place));
     }
     changes::announce(&places);
-    if let Some(policy) = plan.grading.late() {
-        let entries = || groups.iter().flat_map(|it| [&it.first].into_iter().chain(&it.others));
-        let names = Vec::from_iter(
-            entries().filter(|entry| entry.needs_days_late()).map(|entry| &entry.name),
-        );
-        if !names.is_empty() && entries().all(|entry| entry.student.penalty(policy).is_none()) {
-            let names = some_of(&names);
-            remark!("note    no roster says how late {names} handed in, so that costs no points");
-        }
-        if is_roster_old {
-            changes::tell_old_lateness(&places);
-        }
-    }
     builder.warn(&submissions)?;
     let (submissions, built_count) = batches::grade(submissions, before, setting, builder, runner)?;
 

@@ -86,6 +86,7 @@ impl Folder<'_> {
             secret,
             seed,
             overruled_roster: None,
+            outdated: old.map(|old| old.outdated.clone()).unwrap_or_default(),
         };
         Ok((plan, settings))
     }

@@ -77,7 +77,12 @@ impl<'a> Setting<'a> {
         report.late_policy = self.plan.grading.late_policy().map(<[u32]>::to_vec);
         report.secret = self.head.settings.get(Head::SECRET).cloned();
         report.roster.clone_from(&entry.cells);
-        report.late = self.plan.grading.late().and_then(|policy| entry.student.penalty(policy));
+        let policy = self.plan.grading.late();
+        report.late = policy.and_then(|policy| entry.student.penalty(policy));
+        // Without sources there are no points that a penalty could lower.
+        let sources = report.sources.as_deref().filter(|hash| !hash.is_empty());
+        report.doubt =
+            policy.zip(sources).and_then(|(policy, it)| entry.doubt_about_lateness(policy, it));
     }
 
     /// Whether earlier results still have their sources.

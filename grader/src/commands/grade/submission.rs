@@ -221,7 +221,10 @@ impl Submission {
         let mut head =
             self.results.as_ref().map(|results| results.head.clone()).unwrap_or_default();
         setting.describe(member, &mut report);
-        head.report.iter_mut().for_each(|first| setting.describe(member, first));
+        if let Some(first) = &mut head.report {
+            first.sources.clone_from(&report.sources);
+            setting.describe(member, first);
+        }
         let place = Workplace::new(setting.ledger, &member.name, &head)?;
         remove(&place.folder)?;
         setting.ledger.copy(&own.folder, &place.folder)?;

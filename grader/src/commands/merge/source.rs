@@ -5,7 +5,9 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 use crate::error::GradeError;
-use crate::results::ledger::{COLUMN, Lineage, Part, ROSTER, SIMILARITIES, Similarities};
+use crate::results::ledger::{
+    COLUMN, Lineage, Part, ROSTER, SETTINGS, SIMILARITIES, Settings, Similarities,
+};
 use crate::results::{self, Decisions, Head, Report};
 use crate::students::roster::Roster;
 
@@ -53,6 +55,7 @@ impl Source {
     pub(super) fn read(folder: &Path, role: Role) -> Result<Self, GradeError> {
         let mut reports = results::reports(folder)?;
         Similarities::read(&folder.join(SIMILARITIES))?.mark(&mut reports);
+        Settings::mark_outdated(&folder.join(SETTINGS), &mut reports)?;
         let mut decisions = role.decisions(folder)?;
         decisions.bind(&reports);
         Source::new(folder, role, reports, decisions)

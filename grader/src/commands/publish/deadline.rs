@@ -11,7 +11,8 @@ use crate::reports::gradebook::{self, Sheet};
 use crate::reports::target::Target;
 use crate::reports::{class_maximum, feedback, files, lateness, number, part_names};
 use crate::results::ledger::{
-    COLUMN, OFFERS, Offers, ROSTER, SCALE, SIMILARITIES, Similarities, Transaction,
+    COLUMN, OFFERS, Offers, ROSTER, SCALE, SETTINGS, SIMILARITIES, Settings, Similarities,
+    Transaction,
 };
 use crate::results::{self, Report};
 use crate::students::lms::{GradeColumn, Lms};
@@ -41,6 +42,7 @@ pub(super) fn students(
         }
     }
     Similarities::read(&ledger.path(SIMILARITIES))?.mark(&mut reports);
+    Settings::mark_outdated(&ledger.path(SETTINGS), &mut reports)?;
     Ok(reports)
 }
 

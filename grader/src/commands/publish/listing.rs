@@ -61,7 +61,7 @@ pub(super) fn outdated_lines(folder: &Path, before: &[Report]) -> Vec<String> {
         let points = line["points_final"].as_f64().or(line["points"].as_f64())?;
         let points = number(points);
         if let Some(report) = known.get(name) {
-            let now = number(report.shown_points()?);
+            let now = number(report.final_cell()?);
             return (now != points).then(|| {
                 format!(
                     "the points of {name} from {points} to {now}: the stored results give that now"
@@ -85,7 +85,9 @@ pub(super) fn doubts(before: &[Report], reports: &[Report]) -> Vec<String> {
         let decision = &report.decision;
         let points_max = report.score.points_max;
         let old = before.get(name);
-        if old.is_none_or(|old| old.grade() != report.grade()) && points_max < report.final_points()
+        if old.is_none_or(|old| old.grade() != report.grade())
+            && points_max < report.final_points()
+            && report.open_doubt().is_none()
         {
             doubts.push(format!(
                 "{name} has {} points, and the maximum is {points_max}",
@@ -97,12 +99,6 @@ pub(super) fn doubts(before: &[Report], reports: &[Report]) -> Vec<String> {
             doubts.push(format!(
                 "the tests now give {name} {computed} points, but a decision stays: {}",
                 decision.explained()
-            ));
-        }
-        if let Some(file) = decision.attempt.as_ref().filter(|file| !report.has_upload(file)) {
-            doubts.push(format!(
-                "`{}` does not count for {name} yet; grade that file, or the download",
-                shown(file)
             ));
         }
         if decision.days_late.is_some_and(|days| 0 < days) && report.late_policy.is_none() {

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use crate::reports::closing::Closing;
 use crate::reports::mixed;
-use crate::results::{Report, Status};
+use crate::results::{Doubt, Report, Status};
 use crate::support::print::some_of;
 
 pub(super) fn list(reports: &[Report], is_term: bool, closing: &mut Closing) {
@@ -28,9 +28,35 @@ fn step(report: &Report, is_term: bool, closing: &Closing) -> Option<(String, St
     let commands = &closing.commands;
     let by_hand = commands.decide_after("fill `points`");
     let message = report.message.lines().next().unwrap_or_default().to_owned();
+    if let Some(doubt) = report.open_doubt() {
+        let run = match doubt {
+            Doubt::InDeadline => in_deadline(closing),
+            Doubt::FarAboveMaximum(_) => commands
+                .decide_after("correct it, or enter it on the learning platform and delete it,"),
+            Doubt::NewDaysLate | Doubt::OtherAttempt(_) => commands.grade_class(),
+            Doubt::LaterUpload(_) => {
+                format!("{}, when that is solved\n{by_hand}", commands.grade_class())
+            }
+            Doubt::DaysUnknown | Doubt::PunctualUpload | Doubt::DaysOfOtherUpload(_) => {
+                let mut run = commands.decide_after("fill `days_late` (0 costs nothing)");
+                run += &format!(
+                    "\n{} --roster FILE, with the right days late",
+                    commands.grade_class()
+                );
+                if report.handed_in().is_some() && report.late.is_none() {
+                    run += &format!(
+                        "\n{} --grading FILE, with a `deadline` under `[late]`",
+                        commands.grade_class()
+                    );
+                }
+                run
+            }
+        };
+        return Some((doubt.to_string(), run));
+    }
     Some(match report.status {
         Status::NotSubmitted => return None,
-        _ if is_term => ("a deadline has no final grade".to_owned(), in_deadline(closing)),
+        _ if is_term => (Doubt::InDeadline.to_string(), in_deadline(closing)),
         Status::NotMatched => (message, format!("{} --roster FILE", commands.grade_class())),
         Status::NotGraded => {
             let again = commands.grade_class();

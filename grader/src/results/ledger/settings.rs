@@ -1,5 +1,6 @@
 //! The settings with which a results folder was graded. Later commands reuse them.
 
+use std::collections::BTreeMap;
 use std::num::NonZeroU32;
 use std::path::Path;
 
@@ -8,6 +9,7 @@ use serde::{Deserialize, Serialize};
 
 use super::stored;
 use crate::error::GradeError;
+use crate::results::{Doubt, Report};
 use crate::run::plan::ClockChoice;
 use crate::run::seeds::SeedSource;
 use crate::sandbox::{Level, Required};
@@ -35,6 +37,9 @@ pub(crate) struct Settings {
     /// The hash of a roster that lies among the submissions and is ignored, because the instructor
     /// named another one with `--roster`.
     pub(crate) overruled_roster: Option<String>,
+    /// The students whose results are out of date, until they are graded again.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub(crate) outdated: BTreeMap<String, Doubt>,
 }
 
 /// The flags that name no file.
@@ -75,6 +80,15 @@ impl Settings {
 
     pub(crate) fn bytes(&self) -> Vec<u8> {
         stored::bytes(self)
+    }
+
+    /// Marks the `reports` that the settings at `path` know to be out of date.
+    pub(crate) fn mark_outdated(path: &Path, reports: &mut [Report]) -> Result<(), GradeError> {
+        let mut outdated = Settings::read(path)?.map(|it| it.outdated).unwrap_or_default();
+        for report in reports.iter_mut().filter(|report| report.doubt.is_none()) {
+            report.doubt = outdated.remove(&report.submission);
+        }
+        Ok(())
     }
 
     pub(crate) fn has_own_secret(&self) -> bool {

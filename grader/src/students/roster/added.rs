@@ -13,6 +13,10 @@ use crate::students::lms::{Lms, Style};
 use crate::support::text::folded;
 
 impl Roster {
+    pub(crate) fn has_days_late(&self) -> bool {
+        self.table.has(DAYS_LATE)
+    }
+
     /// The student, the heading and the text of each filled cell in the instructor's columns.
     pub(crate) fn added_cells(&self) -> Vec<&str> {
         let mut cells = BTreeSet::new();

@@ -7,6 +7,8 @@ pub(super) enum Grade {
     #[default]
     None,
     Points(u32),
+    /// The grader withholds these points.
+    InDoubt(u32),
     Excused,
     Dropped,
 }
@@ -46,16 +48,22 @@ impl Book {
             return grade;
         }
         let (points, days) = self.results[student].unwrap_or_default();
-        Grade::Points(
-            (points * (100 - 10 * days_late.unwrap_or(days)))
-                .saturating_add_signed(100 * adjustment),
-        )
+        let hundredths = (points * (100 - 10 * days_late.unwrap_or(days)))
+            .saturating_add_signed(100 * adjustment);
+        // All uploads are punctual, so only a decision can make one late.
+        let has_days = 0 < days || days != self.days_late[student];
+        if has_days && days_late.is_none() && 0 < points {
+            return Grade::InDoubt(hundredths);
+        }
+        Grade::Points(hundredths)
     }
 
     pub(super) fn of_term(first: Book, second: Book) -> Self {
         let total = |student| match (first.grade(student), second.grade(student)) {
             (Grade::Dropped, _) | (_, Grade::Dropped) => Grade::Dropped,
             (Grade::Points(one), Grade::Points(other)) => Grade::Points(one + other),
+            (Grade::InDoubt(one), Grade::InDoubt(other) | Grade::Points(other))
+            | (Grade::Points(one), Grade::InDoubt(other)) => Grade::InDoubt(one + other),
             (Grade::Excused, other)
             | (other, Grade::Excused | Grade::None)
             | (Grade::None, other) => other,
@@ -65,9 +73,19 @@ impl Book {
 }
 
 impl Grade {
+    /// The grade in a list of changes.
+    pub(super) fn listed(self) -> String {
+        match self {
+            Grade::InDoubt(0) => "none".to_owned(),
+            Grade::InDoubt(points) => Grade::Points(points).listed() + " (not final)",
+            _ => self.text("none", "excused"),
+        }
+    }
+
     pub(super) fn text(self, none: &str, excused: &str) -> String {
         match self {
             Grade::Points(hundredths) => (f64::from(hundredths) / 100.0).to_string(),
+            Grade::InDoubt(_) => String::new(),
             Grade::Excused => excused.to_owned(),
             Grade::None | Grade::Dropped => none.to_owned(),
         }

@@ -20,7 +20,7 @@ use rand::{RngExt, SeedableRng};
 
 use crate::canvas_class::{Class, NAMES, export, failing_upload, points, upload};
 use crate::common::{GraderOutput, run};
-use book::Book;
+use book::{Book, Grade};
 
 const STEP_COUNT: usize = 30;
 /// Each deadline's folder has the name of its part.
@@ -100,7 +100,8 @@ impl Game {
         if has_roster {
             let mut text = export("Lab 2A (1),Lab 2B (2)", [","; 4]);
             if old.is_none() || self.random.random_bool(0.5) {
-                book.days_late = [(); 4].map(|()| self.random.random_range(0..3));
+                book.days_late =
+                    [(); 4].map(|()| self.random.random_range(0..5_u32).saturating_sub(2));
                 let cells = [0, 1, 2, 3]
                     .map(|it| format!(",,{},t{}", book.days_late[it], self.team(it).start));
                 text = export(
@@ -109,7 +110,7 @@ impl Game {
                 );
             }
             self.class.lab.write("export.csv", text);
-            message.push_str(" --roster export.csv");
+            message.push_str(" --roster export.csv --no-scale");
         }
         for graded in student.map_or(0..4, |student| student..student + 1) {
             self.score(&mut book, deadline, graded);
@@ -135,9 +136,7 @@ impl Game {
     fn expect(&mut self, folder: usize, book: Option<Book>, printed: &str) {
         let old = self.book(folder);
         let history_count = self.histories[folder].len();
-        let grades = |book: Option<Book>| {
-            book.unwrap_or_default().grades().map(|it| it.text("none", "excused"))
-        };
+        let grades = |book: Option<Book>| book.unwrap_or_default().grades().map(Grade::listed);
         for ((name, from), to) in NAMES.iter().zip(grades(old)).zip(grades(book)) {
             let line = format!("changed the points of {name} ");
             let change = format!("{line}from {from} to {to}: ");

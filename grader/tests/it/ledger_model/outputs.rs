@@ -39,16 +39,17 @@ impl Game {
         self.assert_same(folder, &names, lines().map(|(name, _)| name.to_owned()));
         self.assert_same(folder, &self.class.finals(folder), points());
         let summary = serde_json::from_str(&self.read(folder, "summary.json")).expect("JSON");
-        for (table, field) in
-            [(summary, "points_final"), (data(&self.read(folder, "class.html")), "points")]
-        {
+        let cells = |table: Value, field: &str| {
             let lines = table["submissions"].as_array().expect("lines");
-            self.assert_same(
-                folder,
-                &Vec::from_iter(lines.iter().map(|it| text(&it[field]))),
-                points(),
-            );
-        }
+            Vec::from_iter(lines.iter().map(|it| text(&it[field])))
+        };
+        self.assert_same(folder, &cells(summary, "points_final"), points());
+        let page = cells(data(&self.read(folder, "class.html")), "points");
+        let so_far = lines().map(|(_, grade)| match grade {
+            Grade::InDoubt(points) => Grade::Points(points),
+            other => other,
+        });
+        self.assert_same(folder, &page, so_far.map(|grade| grade.text("0", "")));
         let mut rows =
             self.class.lab.columns(&format!("{folder}/decisions.csv"), &Decision::HEADINGS);
         rows.sort();
@@ -62,7 +63,9 @@ impl Game {
         let mut rows = Vec::new();
         for (student, name) in NAMES.iter().enumerate() {
             let report = self.read(folder, &format!("{name}/report.md"));
-            let is_decided = book.decisions[student] != Decision::default();
+            let is_open = matches!(book.grades()[student], Grade::InDoubt(_));
+            assert_eq!(report.contains("not final yet"), is_open, "{report} after\n{}", self.story);
+            let is_decided = book.decisions[student] != Decision::default() && !is_open;
             assert_eq!(
                 report.contains("has decided"),
                 is_decided,

@@ -17,12 +17,25 @@ pub(crate) struct Entry {
     /// The student's row in the roster.
     pub(super) member: Option<Member>,
     pub(crate) work: Work,
-    /// Whether a decision takes the place of the days late in the roster.
-    pub(crate) is_lateness_decided: bool,
+    pub(super) statement: Statement,
     /// Whether a partner's upload counts, and the student has sent the same code.
     pub(super) has_sent_copy: bool,
     /// Other folders of results that belong to this student, and that this entry replaces.
     pub(crate) replaces: Vec<String>,
+}
+
+/// What the roster can say about an upload's days late.
+#[derive(Clone, Debug, Default)]
+pub(super) enum Statement {
+    /// There is no roster, as in a self-check.
+    #[default]
+    NoRoster,
+    /// The roster has no column `days_late`, or no row for the student.
+    NoCell,
+    /// The cell may be empty, which means that the upload is on time.
+    Cell,
+    /// The cell has not changed since the student's sources had this hash.
+    OldCell(String),
 }
 
 #[derive(Clone)]
@@ -94,7 +107,7 @@ impl Entry {
             cells,
             member: member.cloned(),
             work,
-            is_lateness_decided: false,
+            statement: Statement::NoRoster,
             has_sent_copy: false,
             replaces: Vec::new(),
         }
@@ -112,13 +125,6 @@ impl Entry {
     /// The lateness in the roster.
     pub(super) fn lateness(&self) -> Lateness {
         self.member.as_ref().map_or(Lateness::NotStated, |member| member.lateness)
-    }
-
-    /// Whether the upload can be late, and only the roster or the late policy could say how late.
-    pub(crate) fn needs_days_late(&self) -> bool {
-        let is_unmarked =
-            |it: &Upload| it.lms.platform().arithmetic().deducts_for_lateness && !it.is_late;
-        !self.is_lateness_decided && self.sent().is_some_and(|upload| !is_unmarked(upload))
     }
 
     /// Whether the instructor has written the days late into the roster.

@@ -9,12 +9,14 @@
 //! * `students`: one `entry` for each student, whatever they have sent.
 //! * `attempts`: the upload that counts, if a student or a team has several.
 //! * `dates`: checks that the export and the download describe the same uploads.
+//! * `lateness`: the uploads whose late penalty is not certain.
 //! * `notes`: warns the instructor where the roster and the download disagree.
 
 mod attempts;
 mod dates;
 mod entry;
 mod known;
+mod lateness;
 mod locate;
 mod notes;
 mod request;

@@ -7,7 +7,7 @@ use crate::error::{GradeError, Indented};
 use crate::results::{Report, Status};
 use crate::students::identity::Match;
 use crate::students::intake::{Sent, Upload, shown};
-use crate::students::lms::{Lateness, Lms};
+use crate::students::lms::Lms;
 use crate::students::roster::{Candidate, Roster};
 use crate::support::print::{remark, some_of};
 
@@ -17,26 +17,6 @@ pub(super) fn tell(entries: &[Entry], roster: Option<&Roster>, is_one: bool) {
         let names: Vec<&str> = found.map(|entry| entry.name.as_str()).collect();
         (!names.is_empty()).then(|| some_of(&names))
     };
-    let is_marked =
-        |it: &Entry| it.needs_days_late() && it.sent().is_some_and(|upload| upload.is_late);
-    if let Some(names) = those(&|it| is_marked(it) && it.student.days_late.is_none()) {
-        remark!(
-            "note    the download marks {names} as late; only a column `days_late` costs points"
-        );
-    }
-    if let Some(names) = those(&|it| it.needs_days_late() && it.lateness() == Lateness::NoUpload) {
-        remark!(
-            "note    the roster is older than the upload of {names}, and does not say how late that is; \
-             name a new export with --roster"
-        );
-    }
-    if let Some(names) = those(&|it| it.needs_days_late() && it.lateness() == Lateness::Unreadable)
-    {
-        remark!(
-            "note    the roster says in an unknown language how late {names} handed in; only a column \
-             `days_late` costs points"
-        );
-    }
     if let Some(names) = those(&|it| it.sent().is_some() && it.student.is_draft) {
         remark!("note    the upload of {names} is a draft that was not handed in; it is graded");
     }
@@ -56,29 +36,21 @@ pub(super) fn tell(entries: &[Entry], roster: Option<&Roster>, is_one: bool) {
     }
     let is_unlisted = |it: &Entry| it.sent().is_some() && it.member.is_none();
     if let Some(names) = those(&|it| is_unlisted(it) && it.cells.is_empty()) {
-        remark!("note    the roster has no line for {names}; without one, nobody counts as late");
+        remark!("note    the roster has no line for {names}");
     }
     if let Some(names) = those(&|it| is_unlisted(it) && !it.cells.is_empty()) {
         remark!("note    the roster has no line for {names}, so that of an earlier roster counts");
     }
 }
 
-/// Warns about students whom this command does not grade, but whose days late have changed in the
-/// roster.
-pub(super) fn tell_waiting(others: &[Entry], graded: &BTreeMap<&String, &Report>) {
+/// The students whom this command does not grade, but whose days late have changed in the roster.
+pub(super) fn with_new_days(others: &[Entry], graded: &BTreeMap<&String, &Report>) -> Vec<String> {
     let has_other_days = |it: &&Entry| {
-        !it.is_lateness_decided
-            && graded.get(&it.name).is_some_and(|old| {
-                old.days_late().unwrap_or(0) != it.student.days_late.unwrap_or(0)
-            })
+        graded
+            .get(&it.name)
+            .is_some_and(|old| old.days_late().unwrap_or(0) != it.student.days_late.unwrap_or(0))
     };
-    let waiting: Vec<&String> = others.iter().filter(has_other_days).map(|it| &it.name).collect();
-    if !waiting.is_empty() {
-        let names = some_of(&waiting);
-        remark!(
-            "note    the roster has other days late for {names}; grade the whole class to apply them"
-        );
-    }
+    others.iter().filter(has_other_days).map(|it| it.name.clone()).collect()
 }
 
 fn advice<'a>(nameless: impl Iterator<Item = &'a Upload>) -> BTreeSet<&'static str> {

@@ -23,13 +23,17 @@ pub(crate) struct Request<'a> {
     pub(crate) reads_names: bool,
 }
 
+pub(super) struct ChosenRoster {
+    pub(super) roster: Option<Roster>,
+    /// A hash of the roster among the submissions, if the instructor has named another one.
+    pub(super) overruled_roster: Option<String>,
+    /// Whether its days late are those that an earlier command has used.
+    pub(super) are_days_repeated: bool,
+}
+
 impl Request<'_> {
-    /// The roster that the command names or finds, or else the one that the results keep. Also
-    /// returns a hash of the roster among the submissions, if the instructor has named another one.
-    pub(super) fn choose_roster(
-        &self,
-        around: &[Item],
-    ) -> Result<(Option<Roster>, Option<String>), GradeError> {
+    /// The roster that the command names or finds, or else the one that the results keep.
+    pub(super) fn choose_roster(&self, around: &[Item]) -> Result<ChosenRoster, GradeError> {
         let hash = |roster: &Roster| digest([("roster", roster.bytes.as_slice())]);
         let mut overruled = self.overruled_roster.map(str::to_owned);
         let given = match self.roster {
@@ -43,9 +47,13 @@ impl Request<'_> {
             None => Roster::among(around)?.filter(|found| Some(hash(found)) != overruled),
         };
         let kept = Roster::kept_at(self.kept_roster);
+        let mut are_days_repeated = given.is_none();
         let roster = match (given, kept) {
             (Some(given), Ok(Some(kept))) => {
+                let has_own_days = given.has_days_late();
                 let (roster, headings) = given.with_columns_of(&kept)?;
+                are_days_repeated =
+                    roster.bytes == kept.bytes || has_own_days != roster.has_days_late();
                 for heading in headings {
                     remark!(
                         "note    the roster has no column `{heading}`, so that of the last roster counts"
@@ -61,7 +69,7 @@ impl Request<'_> {
                 kept
             }
         };
-        Ok((roster, overruled))
+        Ok(ChosenRoster { roster, overruled_roster: overruled, are_days_repeated })
     }
 
     /// Reads and checks the decisions about these students, so that an error in them stops the

@@ -6,10 +6,10 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
 use super::attempts::Attempts;
-use super::entry::{Entry, Work, upload_key};
+use super::entry::{Entry, Statement, Work, upload_key};
 use super::known::Known;
 use super::locate::{Located, locate};
-use super::request::Request;
+use super::request::{ChosenRoster, Request};
 use super::{dates, notes};
 use crate::error::GradeError;
 use crate::reports::closing::Todo;
@@ -37,6 +37,8 @@ pub(crate) struct Course {
     /// Changes to the decisions about which upload counts. `None` withdraws an earlier choice.
     pub(crate) choices: Vec<(Subject, Option<String>)>,
     pub(crate) todos: Vec<Todo>,
+    /// The students who are not graded, although the roster has other days late for them.
+    pub(crate) with_new_days: Vec<String>,
 }
 
 /// A row of the roster, an upload, or both.
@@ -63,7 +65,8 @@ impl Course {
             locate(request.submissions, &known, request.reads_names).map_err(|error| {
                 GradeError::NotRead { path: request.submissions.to_owned(), why: error.to_string() }
             })?;
-        let (roster, overruled_roster) = request.choose_roster(&around)?;
+        let ChosenRoster { roster, overruled_roster, are_days_repeated } =
+            request.choose_roster(&around)?;
         let own = [Some(request.results), roster.as_ref().map(|roster| roster.path.as_path())];
         let own: Vec<_> = own.into_iter().filter_map(|path| path?.canonicalize().ok()).collect();
         items.retain(|item| !own.contains(&item.path));
@@ -104,10 +107,6 @@ impl Course {
             it.member.is_some() || graded.contains_key(&it.name) || !taken.contains(&it.group())
         });
 
-        for entry in &mut entries {
-            entry.is_lateness_decided = decisions.about(&entry.subject()).settles_lateness();
-        }
-
         let is_wanted = |entry: &mut Entry| match (&entry.work, &named) {
             _ if senders.contains(&entry.name) => true,
             (Work::Sent(_), Some(named)) => entry.has_sent(named),
@@ -118,7 +117,17 @@ impl Course {
         let others: Vec<Entry> = entries.extract_if(.., |entry| !is_wanted(entry)).collect();
         dates::check(&mut entries, &graded, &decisions, request.results, &mut todos)?;
         notes::tell(&entries, roster.as_ref(), named.is_some());
-        notes::tell_waiting(&others, &graded);
+        let with_new_days = notes::with_new_days(&others, &graded);
+        if let Some(roster) = &roster {
+            let earlier = BTreeMap::from_iter(
+                known.absent.iter().chain(&known.graded).map(|it| (&it.submission, it)),
+            );
+            for entry in &mut entries {
+                let old = earlier.get(&entry.name).copied();
+                entry.statement =
+                    Statement::about(entry, old, roster.has_days_late(), are_days_repeated);
+            }
+        }
         let is_whole = others.iter().all(|entry| !graded.contains_key(&entry.name));
 
         let outdated = outdated_lines(&known, &entries, is_class);
@@ -132,6 +141,7 @@ impl Course {
             outdated,
             choices,
             todos,
+            with_new_days,
         })
     }
 }
