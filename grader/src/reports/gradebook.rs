@@ -226,7 +226,9 @@ impl Gradebook<'_> {
                 }
                 continue;
             };
-            if self.roster.entered(member, key) == Entered::NotAssigned {
+            if self.roster.entered(member, key) == Entered::NotAssigned
+                || books.withheld.contains(&(key.to_owned(), id.to_owned()))
+            {
                 continue;
             }
             let Some(cell) = cell(member, &grade, sheet.target, form, books, closing) else {

@@ -19,11 +19,48 @@ fn a_zero_is_automatic_only_for_a_student_without_a_punctual_upload() {
         &["either the zero for missing work, or entered by hand", "set `points` to 0"],
     );
     assert_eq!(class.imported(ALL, LAB), ["4101 10", "4102 0", "4103 10", "4104 10"]);
-    grade_with(&class, "download", ["0.00", "", "0.00", "0.00"]);
-    assert_eq!(class.finals("results"), ["0", "0", "10", "10"]);
-    let output = grade_with(&class, "download 2A --column 2A --out other", ["0.00"; 4]);
-    assert_says(&output, &["adopted ada_4101", "it may be the automatic zero instead"]);
-    assert_eq!(class.finals("other"), ["0", "0", "10", "10"]);
+    grade_with(&class, "download", ["10", "", "10", "10"]);
+    grade_with(&class, "download", ["0.00", "", "10", "10"]);
+    assert_eq!(class.finals("results"), ["0", "0", "10", "10"], "it has replaced our grade");
+}
+
+#[test]
+fn a_zero_that_an_extension_may_have_left_is_neither_adopted_nor_replaced() {
+    let class = Class::new();
+    let output = grade_with(&class, "download 2A --column 2A", ["0.00", "", "", ""]);
+    assert_says(&output, &["no row for ada_4101 (`0.00`, not 10)"]);
+    assert_says(&class.run("decide results"), &["no row for ada_4101"]);
+    assert_eq!(class.imported(ALL, LAB), ["4102 0", "4103 10"]);
+    assert!(decided(&class).is_empty());
+
+    ["typed", "cleared"].iter().for_each(|copy| class.copy("results", copy));
+    class.decide("typed", "student,points\nada,0\n");
+    grade_with(&class, "download --out cleared", ["", "0", "", ""]);
+    class.grade("download --overwrite");
+    for (folder, row) in [("typed", "4101 0"), ("cleared", "4101 10"), ("results", "4101 10")] {
+        assert!(!class.run(&format!("decide {folder}")).err.contains("no row"), "{folder}");
+        assert_eq!(class.imported(&format!("{folder}/gradebook.csv"), LAB)[0], row);
+    }
+}
+
+#[test]
+fn a_grade_for_missing_work_does_not_outlast_the_upload() {
+    let class = Class::new();
+    let output = grade_with(&class, "download 2A --column 2A", ["", "", "", "5"]);
+    assert_says(&output, &["no row for dov_4104 (`5`, not none)"]);
+    assert_says(&grade_with(&class, DOV, ["10", "", "", "5"]), &["dov_4104 (`5`, not 10)"]);
+    assert!(decided(&class).is_empty());
+    assert_eq!(class.imported(ALL, LAB), ["4101 10", "4102 0", "4103 10"]);
+
+    let cells = ["10,,", ",,", ",,", "5,,"];
+    class.lab.write("next.csv", export("Lab 2A (1),Lab 2B (2),Labs (3)", cells));
+    class.grade("download 2B --roster next.csv --out second");
+    let merge = "merge results second --out term --column Labs --no-scale";
+    assert_says(&class.run(merge), &["no row for dov_4104"]);
+    assert_eq!(class.imported("term/gradebook.csv", "Labs (3)").len(), 3);
+    class.decide("results", "student,points\ndov,10\n");
+    class.run(merge);
+    assert_eq!(class.imported("term/gradebook.csv", "Labs (3)").len(), 4);
 }
 
 #[test]
@@ -199,8 +236,8 @@ fn a_deducted_cell_is_left_alone_once_it_shows_the_correction() {
 fn a_grade_that_is_not_imported_yet_stays_in_the_gradebook() {
     let class = Class::new();
     class.grade(&format!("download {FLAGS}"));
-    grade_with(&class, "download", ["", "", "0", ""]);
-    assert_eq!(class.imported(ALL, LAB)[2], "4103 8", "the first export was older than the zero");
+    let output = grade_with(&class, "download", ["", "", "0", ""]);
+    assert_says(&output, &["no row for cyd_4103 (`0`, not 8)"]);
     grade_with(&class, "download", ["", "", "8", ""]);
     class.decide("results", "student,days_late\ncyd,0\n");
     grade_with(&class, "download", ["", "", "6", ""]);

@@ -24,6 +24,7 @@ fn a_column_with_other_grades_is_never_guessed() {
 #[test]
 fn excuses_and_grades_by_hand_stay_and_are_listed() {
     let class = Class::punctual();
+    class.lab.write("results/decisions.csv", "student,points\n4104,3\n");
     class.lab.write("export.csv", export(LAB, ["7.50", "EX", "", "3"]));
     let output = class.grade(&format!("download {FLAGS} --column 2A"));
     assert_says(
@@ -206,8 +207,9 @@ fn a_grade_by_hand_does_not_replace_a_decision() {
     );
     class.grade("download --roster new.csv --overwrite");
     assert_eq!(class.imported(CHANGES, LAB), ["4102 5"]);
-    grade_with(&class, "download --overwrite", ["", "EX", "", "3"]);
-    assert_eq!(class.finals("results"), ["10", "5", "8", "3"]);
+    grade_with(&class, "download --overwrite", ["", "EX", "", ""]);
+    grade_with(&class, "download", ["3", "EX", "", ""]);
+    assert_eq!(class.finals("results"), ["3", "5", "8", "0"]);
     class.decide("results", &class.lab.read("decisions.csv").replace(",3,", ",4,"));
     assert!(!class.lab.read("scores.csv").contains("platform"), "it has no 4");
 }

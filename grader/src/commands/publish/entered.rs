@@ -25,6 +25,7 @@ impl Draft<'_> {
         reports: &[Report],
     ) -> Result<(), GradeError> {
         let mut conflicts = Vec::new();
+        let mut unsure = Vec::new();
         let line_count = self.closing.lines.len();
         let not_assigned = roster.not_assigned(&target.column.key);
         let rows_before = self.decisions.bytes(false);
@@ -37,9 +38,12 @@ impl Draft<'_> {
             };
             let is_named =
                 self.outcome.named.as_ref().is_none_or(|it| it.contains(&report.submission));
+            self.books.offers.keep_unsure_if_same(&target.column.key, id, &cell.grade);
 
             if self.outcome.overwrites && is_named && self.can_overwrite(target, report, &cell) {
                 self.overwrite(target, report, id, &cell);
+            } else if !not_assigned.contains(id) && self.is_unsure(target, report, id, &cell) {
+                unsure.push((report, id.as_str(), cell));
             } else if let Some(computed) = self.computed(target, report, id, &cell) {
                 // The platform may have computed the cell, for example by rounding, so it is not
                 // adopted. `ambiguity` tells the instructor that it may also have been typed.
@@ -54,6 +58,7 @@ impl Draft<'_> {
         if rows_before != self.decisions.bytes(false) && line_count < self.closing.lines.len() {
             self.closing.note("decisions.csv has the adopted grades; delete a row to take it back");
         }
+        self.withhold(roster, target, unsure);
         self.tell_not_assigned(&not_assigned, target, reports);
         GradeError::if_conflicts(
             "the learning platform and a decision disagree",
@@ -152,8 +157,6 @@ impl Draft<'_> {
             .iter()
             .filter_map(|it| it.cell(&target.column.key, id))
             .any(|it| shows(target, report, it, &ours));
-        let is_first_zero =
-            cell.grade == "0" && exports.iter().all(|it| it.cell(&target.column.key, id).is_none());
         if decided.decision.grade.is_some() && !was_shown {
             let decision = decided.decision.explained();
             return Err(format!(
@@ -172,11 +175,6 @@ impl Draft<'_> {
         self.closing
             .lines
             .push(format!("adopted {name} has `{text}` in `{heading}` ({why}){instead}"));
-        if is_first_zero && target.arithmetic().zeroes_missing_work {
-            self.closing.lines.push(
-                "        after an extension, it may be the automatic zero instead; then delete the row".to_owned(),
-            );
-        }
         if self.books.earlier_offers.has_ruled_out(&target.column.key, id, &cell.grade) {
             self.closing.lines.push(
                 "        an earlier gradebook had that too, so you may only have skipped an import"
@@ -208,6 +206,7 @@ impl Draft<'_> {
     /// Lets the next import replace `cell`, and withdraws any decision that was adopted from it.
     fn overwrite(&mut self, target: Target<'_>, report: &Report, id: &str, cell: &ExportedCell) {
         if self.is_edit(target, report, id, cell)
+            || self.is_unsure(target, report, id, cell)
             || self.computed(target, report, id, cell).is_some()
         {
             self.books.offers.overrule(&target.column.key, id, &cell.grade);

@@ -13,6 +13,7 @@ mod listing;
 mod open;
 pub(crate) mod scale;
 mod term;
+mod unsure;
 
 use std::fs;
 

@@ -110,6 +110,7 @@ impl Draft<'_> {
         match total {
             Ok(None) => {}
             Ok(Some(target)) => {
+                self.withhold_totals(target, &totals);
                 self.write_gradebook(roster, vec![Sheet { target, reports: totals.clone() }])?
             }
             Err(_) if heading.is_none() && has_all_columns => {

@@ -3,7 +3,7 @@
 //! An *export* is a table that the instructor downloads from the platform. An *offer* is a grade
 //! that the grader has written to a gradebook file, which the instructor may have imported.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use super::exports::Exports;
 use super::offers::Offers;
@@ -28,6 +28,8 @@ pub(crate) struct Books {
     /// By column and student ID: the grader's own grade from which the learning platform may have
     /// computed the cell, for example by rounding.
     pub(crate) computed_from: BTreeMap<(String, String), String>,
+    /// The column and student ID of each cell that the gradebook must not set.
+    pub(crate) withheld: BTreeSet<(String, String)>,
 }
 
 impl Books {
@@ -44,6 +46,7 @@ impl Books {
             other_offers: Vec::new(),
             is_export_new: false,
             computed_from: BTreeMap::new(),
+            withheld: BTreeSet::new(),
         })
     }
 

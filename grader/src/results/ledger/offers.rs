@@ -19,6 +19,9 @@ pub(crate) struct Offers {
     /// shows a grade other than 0.
     #[serde(default)]
     missing: BTreeSet<(String, String)>,
+    /// The cells that may be automatic or typed, by the key of the column and by the student's ID.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    unsure: BTreeMap<String, BTreeMap<String, String>>,
 }
 
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
@@ -81,6 +84,23 @@ impl Offers {
         self.missing.insert((column.to_owned(), id.to_owned()));
     }
 
+    pub(crate) fn is_unsure(&self, column: &str, id: &str, grade: &str) -> bool {
+        self.unsure.get(column).and_then(|cells| cells.get(id)).is_some_and(|it| it == grade)
+    }
+
+    pub(crate) fn add_unsure(&mut self, column: &str, id: &str, grade: &str) {
+        self.unsure.entry(column.to_owned()).or_default().insert(id.to_owned(), grade.to_owned());
+    }
+
+    /// Forgets that the cell was unsure, unless it still has the same grade.
+    pub(crate) fn keep_unsure_if_same(&mut self, column: &str, id: &str, grade: &str) {
+        if !self.is_unsure(column, id, grade)
+            && let Some(cells) = self.unsure.get_mut(column)
+        {
+            cells.remove(id);
+        }
+    }
+
     pub(crate) fn latest(&self, column: &str, id: &str) -> Option<&String> {
         let offer = self.get(column, id)?;
         offer.points.last().or(offer.entered.as_ref())
@@ -138,6 +158,9 @@ impl Offers {
     /// Adds the offers of `other` for the students who have none here.
     pub(crate) fn complete_with(&mut self, other: Offers) {
         self.missing.extend(other.missing);
+        for (column, cells) in other.unsure {
+            self.unsure.entry(column).or_default().extend(cells);
+        }
         for (column, mut offers) in other.columns {
             let own = self.columns.entry(column).or_default();
             offers.append(own);

@@ -6,6 +6,8 @@ use crate::support::text::decimal;
 pub(crate) struct Arithmetic {
     /// Whether the platform can enter 0 at the due date. That 0 stays even after a late upload.
     pub(crate) zeroes_missing_work: bool,
+    /// Whether that grade can also be more than 0.
+    pub(crate) credits_missing_work: bool,
     /// Whether the platform can deduct from an imported grade. Its download then marks each late
     /// upload.
     pub(crate) deducts_for_lateness: bool,
@@ -28,6 +30,7 @@ pub(crate) enum AboveMaximum {
 impl Arithmetic {
     pub(super) const NONE: Arithmetic = Arithmetic {
         zeroes_missing_work: false,
+        credits_missing_work: false,
         deducts_for_lateness: false,
         rounds: false,
         may_skip_zero: false,

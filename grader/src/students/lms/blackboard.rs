@@ -130,6 +130,7 @@ impl LearningPlatform for Blackboard {
     fn arithmetic(&self) -> Arithmetic {
         Arithmetic {
             zeroes_missing_work: true,
+            credits_missing_work: false,
             deducts_for_lateness: false,
             rounds: false,
             may_skip_zero: false,

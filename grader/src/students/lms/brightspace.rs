@@ -117,6 +117,7 @@ impl LearningPlatform for Brightspace {
     fn arithmetic(&self) -> Arithmetic {
         Arithmetic {
             zeroes_missing_work: true,
+            credits_missing_work: false,
             deducts_for_lateness: false,
             rounds: true,
             may_skip_zero: false,

@@ -129,6 +129,7 @@ impl LearningPlatform for Canvas {
     fn arithmetic(&self) -> Arithmetic {
         Arithmetic {
             zeroes_missing_work: true,
+            credits_missing_work: true,
             deducts_for_lateness: true,
             rounds: false,
             may_skip_zero: false,

@@ -133,6 +133,7 @@ impl LearningPlatform for Moodle {
     fn arithmetic(&self) -> Arithmetic {
         Arithmetic {
             zeroes_missing_work: false,
+            credits_missing_work: false,
             deducts_for_lateness: false,
             rounds: true,
             may_skip_zero: true,

@@ -47,6 +47,10 @@ impl Game {
     pub(super) fn edit_on_platform(&mut self, deadline: usize, student: usize) {
         let mut book = self.book(deadline).expect("results");
         let mut cells = book.grades();
+        // Without an earlier grade, the cell might be the automatic one for missing work.
+        if matches!(cells[student], Grade::None | Grade::InDoubt(_)) {
+            return;
+        }
         self.file_count += 1;
         let typed = 10 * self.file_count + 1;
         cells[student] = Grade::Points(typed);
