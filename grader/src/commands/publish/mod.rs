@@ -99,6 +99,10 @@ pub(crate) fn publish(
     let has_other_roster = fs::read(folder.join(ROSTER)).ok() != fs::read(ledger.path(ROSTER)).ok();
 
     let term = Term::read(&ledger.path(DEADLINES))?;
+    // A grading can take an hour, and a row that was saved meanwhile counts.
+    if outcome.decisions.is_none() {
+        ledger.watch_decisions();
+    }
     let edited = Decisions::edited(&folder)?;
     let lost = edited.lost_since(&Decisions::applied(&folder)?);
     let decisions = outcome.decisions.take().unwrap_or(edited);

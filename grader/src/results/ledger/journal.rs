@@ -71,14 +71,20 @@ fn give_up(folder: &Path) -> Result<(), GradeError> {
 }
 
 impl Journal {
-    /// Does all moves, or none.
-    pub(super) fn commit(&self, folder: &Path) -> Result<(), GradeError> {
-        self.commit_with(folder, &mut sync)
+    /// Does all moves, or none. `check` gets the source of each move just before it, and can still
+    /// refuse the commit.
+    pub(super) fn commit(
+        &self,
+        folder: &Path,
+        check: impl Fn(&str) -> Result<(), GradeError>,
+    ) -> Result<(), GradeError> {
+        self.commit_with(folder, check, &mut sync)
     }
 
     fn commit_with(
         &self,
         folder: &Path,
+        check: impl Fn(&str) -> Result<(), GradeError>,
         sync: &mut impl FnMut(&Path) -> io::Result<()>,
     ) -> Result<(), GradeError> {
         let mut staged = self.moves.iter().filter(|(from, _)| Path::new(from).starts_with(NEW));
@@ -89,13 +95,15 @@ impl Journal {
         write_bytes(&stored::bytes(self), &folder.join(FILE))?;
         sync(folder).map_err(|source| half_done(folder, source))?;
         for (done_count, next) in self.moves.iter().enumerate() {
-            let Err(error) = step(folder, next) else { continue };
+            let moved =
+                || step(folder, next).map_err(GradeError::not_written(folder.join(&next.1)));
+            let Err(error) = check(&next.0).and_then(|()| moved()) else { continue };
             for (from, to) in self.moves[..done_count].iter().rev() {
                 fs::rename(folder.join(to), folder.join(from))
                     .map_err(|it| half_done(folder, it))?;
             }
             close(folder)?;
-            return Err(GradeError::not_written(folder.join(&next.1))(error));
+            return Err(error);
         }
         self.sync_folders(folder, sync).map_err(|source| half_done(folder, source))?;
         close(folder)
@@ -178,7 +186,7 @@ mod tests {
             synced.push((path.to_owned(), is_open(folder), folder.join("c").exists()));
             Ok(())
         };
-        journal.commit_with(folder, &mut note).expect("a commit");
+        journal.commit_with(folder, |_| Ok(()), &mut note).expect("a commit");
         let before_list = [".new/a", ".new/c", ".new"].map(|name| (name, false, false));
         let after_moves = ["", "old", ".new"].map(|name| (name, true, true));
         for (name, is_listed, is_moved) in
@@ -195,7 +203,10 @@ mod tests {
     fn a_move_that_fails_takes_back_the_earlier_ones() {
         let (folder, mut journal) = prepared();
         journal.moves[3].1 = "a/below a file".to_owned();
-        assert!(matches!(journal.commit(folder.path()), Err(GradeError::NotWritten { .. })));
+        assert!(matches!(
+            journal.commit(folder.path(), |_| Ok(())),
+            Err(GradeError::NotWritten { .. })
+        ));
         assert_eq!(texts(folder.path()), ["old", "old", "", ""]);
         assert!(!is_open(folder.path()));
     }

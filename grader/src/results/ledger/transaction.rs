@@ -10,7 +10,7 @@ use std::path::{Path, PathBuf};
 
 use super::history::{self, Revision};
 use super::journal::{self, Journal};
-use super::{DEADLINES, Lock, NEW, PREVIOUS, stored};
+use super::{DEADLINES, DECISIONS, Lock, NEW, PREVIOUS, stored};
 use crate::error::GradeError;
 use crate::results::{FILE, PICTURES};
 use crate::support::files::{
@@ -28,6 +28,8 @@ pub(crate) struct Transaction {
     /// The touched entries that have runs. Without a commit they stay in `.new`, so that a later
     /// command can continue them.
     graded: BTreeSet<String>,
+    /// `decisions.csv` as the command has read it. No lock keeps an editor from saving that file.
+    decisions: Option<Vec<u8>>,
     locks: Vec<Lock>,
     is_new_folder: bool,
 }
@@ -44,7 +46,9 @@ impl Transaction {
             let folder = folder.to_owned();
             let touched = BTreeSet::new();
             let graded = BTreeSet::new();
-            let mut transaction = Transaction { folder, touched, graded, locks, is_new_folder };
+            let mut transaction =
+                Transaction { folder, touched, graded, decisions: None, locks, is_new_folder };
+            transaction.watch_decisions();
             transaction.tidy();
             ignore_in_git(transaction.folder())?;
             work(&mut transaction)
@@ -60,6 +64,23 @@ impl Transaction {
 
     pub(crate) fn folder(&self) -> &Path {
         &self.folder
+    }
+
+    /// Makes the commit fail, rather than replace what is saved in `decisions.csv` from now on.
+    pub(crate) fn watch_decisions(&mut self) {
+        self.decisions = fs::read(self.folder.join(DECISIONS)).ok();
+    }
+
+    fn check_unchanged(&self, name: &str) -> Result<(), GradeError> {
+        let path = self.folder.join(name);
+        if name != DECISIONS || fs::read(&path).ok() == self.decisions {
+            return Ok(());
+        }
+        GradeError::if_conflicts(
+            "a file was saved while the command ran",
+            &[format!("`{}` stays as you saved it", path.display())],
+            "the same command again",
+        )
     }
 
     /// The path in `.new` at which an entry is prepared.
@@ -190,7 +211,7 @@ impl Transaction {
         let mut moves = leaving;
         moves.extend(arriving.into_iter().rev());
         moves.push((format!("{NEW}/{RECORD}"), history::file(number)));
-        Journal { number, moves }.commit(&self.folder)?;
+        Journal { number, moves }.commit(&self.folder, |name| self.check_unchanged(name))?;
         self.graded.clear();
         Ok(Some(number))
     }
@@ -256,4 +277,26 @@ fn copy_tree(from: &Path, to: &Path) -> io::Result<()> {
         }
     }
     Ok(())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_commit_replaces_only_the_decisions_that_it_has_read() {
+        for (saved, expected) in [("old", ["new", "new"]), ("edited", ["edited", "old"])] {
+            let folder = tempfile::tempdir().expect("a folder");
+            let files = [DECISIONS, "a.csv"].map(|name| folder.path().join(name));
+            files.iter().for_each(|path| fs::write(path, "old").expect("a file"));
+            let done = Transaction::run(folder.path(), &[], |ledger| {
+                ledger.write(DECISIONS, b"new")?;
+                ledger.write("a.csv", b"new")?;
+                fs::write(&files[0], saved).expect("a file");
+                ledger.commit(Vec::new())
+            });
+            assert_eq!(done.is_ok(), saved == "old");
+            assert_eq!(files.map(|path| fs::read_to_string(path).expect("a file")), expected);
+        }
+    }
 }
