@@ -58,6 +58,7 @@ mod small_lab;
 mod stress;
 mod students;
 mod submissions;
+mod tables;
 mod term;
 mod usage;
 mod verdicts;

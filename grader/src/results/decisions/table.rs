@@ -2,7 +2,6 @@
 //! grader add and withdraw its own rows.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::fs;
 use std::io::ErrorKind;
 use std::path::{Path, PathBuf};
 
@@ -13,7 +12,7 @@ use crate::results::decision::{Decision, Ruling, Subject};
 use crate::results::ledger::{APPLIED, COMMENTS, DECISIONS};
 use crate::results::report::Report;
 use crate::students::intake::shown;
-use crate::students::roster::LineError;
+use crate::students::roster::{LineError, Table};
 
 const PRIVATE_COMMENT: &str = "private_comment";
 
@@ -118,7 +117,7 @@ impl Decisions {
     /// Empty if there is no such file.
     fn read(path: &Path) -> Result<Self, GradeError> {
         let empty = Decisions { path: path.to_owned(), ..Decisions::default() };
-        let bytes = match fs::read(path) {
+        let bytes = match Table::load(path) {
             Ok(bytes) => bytes,
             Err(error) if error.kind() == ErrorKind::NotFound => return Ok(empty),
             Err(error) => {

@@ -50,7 +50,7 @@ impl Roster {
         // old heading into a copy of the table, and let that code parse it.
         let mut table = self.table.clone();
         let at = self.layout.grades.first().map(|column| column.at);
-        at.into_iter().for_each(|at| heading.clone_into(&mut table.head.cells[at]));
+        at.into_iter().for_each(|at| table.rename(at, heading));
         let earlier = self.lms.platform().layout(&table).into_iter().flat_map(|it| it.grades);
         let key = earlier.into_iter().find(|column| Some(column.at) == at).map(|column| column.key);
         let found = self.those(|it| !self.layout.is_of_course || Some(&it.key) == key.as_ref());

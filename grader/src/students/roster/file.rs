@@ -29,7 +29,7 @@ pub(crate) struct Roster {
 impl Roster {
     pub(crate) fn read(path: &Path) -> Result<Self, GradeError> {
         let not_read = |why: String| GradeError::NotRead { path: path.to_owned(), why };
-        Roster::parse(path, fs::read(path).map_err(|error| not_read(error.to_string()))?)
+        Roster::parse(path, Table::load(path).map_err(|error| not_read(error.to_string()))?)
     }
 
     /// `None` if there is no such file.
@@ -50,14 +50,23 @@ impl Roster {
         let (lms, layout) = choices
             .find_map(|lms| Some((lms, lms.platform().layout(&table)?)))
             .expect("every table can be the instructor's own");
+        if lms == Lms::None && !is_own && table.has("sisloginid") {
+            let why = "it is an export of Canvas, but lacks the column `Student` or `ID`";
+            return Err(wrong(LineError(table.head.line, why.to_owned())));
+        }
         let members = member::members(&table, lms, &layout).map_err(wrong)?;
         Ok(Roster { path: path.to_owned(), lms, layout, members, table, bytes })
+    }
+
+    /// Whether `item` is a roster by its name.
+    pub(crate) fn is_named(item: &Item) -> bool {
+        item.name.eq_ignore_ascii_case(NAME)
     }
 
     /// The `roster.csv` among these files, or else the only export of a learning platform.
     pub(crate) fn among(items: &[Item]) -> Result<Option<Self>, GradeError> {
         let files = || items.iter().filter(|item| item.path.is_file());
-        if let Some(item) = files().find(|item| item.name.eq_ignore_ascii_case(NAME)) {
+        if let Some(item) = files().find(|item| Roster::is_named(item)) {
             return Roster::read(&item.path).map(Some);
         }
         let tables = files().filter(|it| it.name.ends_with(".csv") || it.name.ends_with(".xls"));

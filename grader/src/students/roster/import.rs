@@ -22,6 +22,7 @@ impl Roster {
             // The learning platform finds the student by the ID, so that must stay as it is.
             let cell = |at: &usize| match row.cell(Some(*at)) {
                 id if Some(*at) == self.layout.sender && !id.starts_with('=') => id.to_owned(),
+                id if self.layout.ids.contains(at) && is_login(id) => id.to_owned(),
                 "-" => "-".to_owned(),
                 text => without_formula(text),
             };
@@ -46,6 +47,11 @@ impl Roster {
         let ending = if form.style == Style::Xls { "xls" } else { "csv" };
         (ending, encode(&lines, form.style, self.table.has_byte_order_mark))
     }
+}
+
+/// Whether `text` has only the symbols of a login, with which no formula can do harm.
+fn is_login(text: &str) -> bool {
+    text.chars().all(|symbol| symbol.is_alphanumeric() || "+-._@".contains(symbol))
 }
 
 /// Encodes a table in `style`. All `lines` must have the same number of cells.

@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 use super::table::{DAYS_LATE, LineError, Table};
 use crate::students::intake::{folder_name, shown};
 use crate::students::lms::{Enrolment, Lateness, LatestUpload, Layout, Lms};
-use crate::support::text::{decimal, folded, letters};
+use crate::support::text::{decimal, folded, letters, printable};
 
 /// People write these into the column `team` for a student who has none.
 const NO_TEAM: [&str; 5] = ["", "none", "na", "no", "solo"];
@@ -56,6 +56,7 @@ fn member(table: &Table, lms: Lms, layout: &Layout, at: usize) -> Result<Member,
     if name.is_empty() {
         name = format!("{first} {last}").trim().to_owned();
     }
+    let name = printable(&name);
     let Enrolment { sender, label, lateness, is_draft, latest } =
         lms.platform().read_row(layout, row, &name)?;
     let lateness = match row.cell(table.column(&[DAYS_LATE])) {
@@ -67,8 +68,8 @@ fn member(table: &Table, lms: Lms, layout: &Layout, at: usize) -> Result<Member,
     let ids: Vec<String> = layout.ids.iter().map(|at| plain_id(row.cell(Some(*at)))).collect();
     let label = [&label].into_iter().chain(&ids).find(|text| !text.is_empty());
     let cell = |at: &usize| Cell {
-        column: table.heading(*at).to_owned(),
-        value: row.cell(Some(*at)).to_owned(),
+        column: printable(table.heading(*at)),
+        value: printable(row.cell(Some(*at))),
     };
     let group = |at: &usize| {
         let text = row.cell(Some(*at));

@@ -1,13 +1,20 @@
 //! Reads a table as spreadsheets and people save it.
 
+use std::fs::File;
+use std::io::{self, Read};
 use std::iter::Peekable;
 use std::ops::Range;
+use std::path::Path;
 use std::str::Chars;
 
 use csv::ReaderBuilder;
 
 use crate::support::text::{decode, is_binary, letters};
 
+/// The limits of a table. The export of a very large course has a tenth of each.
+const MEBIBYTES_MAX: usize = 16;
+const ROWS_MAX: usize = 50_000;
+const COLUMNS_MAX: usize = 5_000;
 /// The possible separators. If several fit equally well, the last one wins.
 const SEPARATORS: [char; 4] = ['|', '\t', ';', ','];
 /// How many rows are searched for the headings. Titles and notes may come before them.
@@ -59,6 +66,8 @@ const DESCRIBING: [&str; 20] = [
 #[derive(Clone, Debug)]
 pub(crate) struct Table {
     pub(crate) head: Row,
+    /// The letters and digits of each heading.
+    keys: Vec<String>,
     pub(crate) rows: Vec<Row>,
     pub(crate) has_tabs: bool,
     pub(super) has_byte_order_mark: bool,
@@ -95,6 +104,17 @@ impl Row {
 }
 
 impl Table {
+    /// Reads the file of a table, unless it is too large for one.
+    pub(crate) fn load(path: &Path) -> io::Result<Vec<u8>> {
+        let limit = MEBIBYTES_MAX << 20;
+        let mut bytes = Vec::new();
+        File::open(path)?.take(limit as u64 + 1).read_to_end(&mut bytes)?;
+        if limit < bytes.len() {
+            return Err(io::Error::other(format!("a table may have at most {MEBIBYTES_MAX} MiB")));
+        }
+        Ok(bytes)
+    }
+
     pub(crate) fn read(bytes: &[u8]) -> Result<Self, LineError> {
         // Some programs for DOS end a file with Ctrl-Z.
         let text =
@@ -102,6 +122,7 @@ impl Table {
         if is_binary(&text) {
             return Err(LineError(1, "it is not text; save the spreadsheet as CSV".to_owned()));
         }
+        check_size(&text)?;
         let (separator, text) = match declared_separator(&text) {
             Some((separator, rest)) => (separator, rest),
             None => (likeliest_separator(&text), text.as_str()),
@@ -115,13 +136,14 @@ impl Table {
         // Lists that were copied together repeat their headings.
         rows.retain(|row| row.cells != head.cells);
         let has_byte_order_mark = bytes.starts_with("\u{feff}".as_bytes());
-        Ok(Table { head, rows, has_tabs: separator == '\t', has_byte_order_mark })
+        let keys = head.cells.iter().map(|heading| letters(heading)).collect();
+        Ok(Table { head, keys, rows, has_tabs: separator == '\t', has_byte_order_mark })
     }
 
     /// The column with the first of these headings that the table has. They are given in lower case,
     /// and without blanks and punctuation.
     pub(crate) fn column(&self, headings: &[&str]) -> Option<usize> {
-        let find = |wanted: &&str| self.head.cells.iter().position(|it| letters(it) == *wanted);
+        let find = |wanted: &&str| self.keys.iter().position(|key| key == wanted);
         headings.iter().find_map(find)
     }
 
@@ -142,19 +164,40 @@ impl Table {
         self.head.cell(Some(column))
     }
 
+    pub(super) fn rename(&mut self, column: usize, heading: &str) {
+        heading.clone_into(&mut self.head.cells[column]);
+        self.keys[column] = letters(heading);
+    }
+
     pub(crate) fn cells(&self, column: usize) -> impl Iterator<Item = &str> {
         self.rows.iter().map(move |row| row.cell(Some(column)))
     }
 
     /// Whether the instructor has added this column to an export.
     pub(crate) fn is_added(&self, column: usize) -> bool {
-        ADDED.contains(&&*letters(self.heading(column)))
+        self.keys.get(column).is_some_and(|key| ADDED.contains(&key.as_str()))
     }
 
     /// The columns of an export that describe a student.
     pub(crate) fn describing_columns(&self) -> Vec<usize> {
-        self.places().filter(|at| DESCRIBING.contains(&&*letters(self.heading(*at)))).collect()
+        self.places().filter(|at| DESCRIBING.contains(&self.keys[*at].as_str())).collect()
     }
+}
+
+/// Refuses a table beyond the limits, without parsing it. A spreadsheet can add any number of empty
+/// rows and columns, which do not count.
+fn check_size(text: &str) -> Result<(), LineError> {
+    let lines = (1..).zip(text.lines().map(|line| line.trim_end_matches(SEPARATORS)));
+    for (count, (number, line)) in lines.filter(|(_, line)| !line.is_empty()).enumerate() {
+        let is_wide = |separator: &char| line.matches(*separator).nth(COLUMNS_MAX - 1).is_some();
+        if ROWS_MAX < count {
+            return Err(LineError(number, format!("a table may have at most {ROWS_MAX} rows")));
+        } else if COLUMNS_MAX <= line.len() && SEPARATORS.iter().any(is_wide) {
+            let why = format!("a table may have at most {COLUMNS_MAX} columns");
+            return Err(LineError(number, why));
+        }
+    }
+    Ok(())
 }
 
 /// The separator in Excel's first line `sep=,`, and the text from the end of that line.

@@ -21,7 +21,9 @@ pub(super) fn locate(path: &Path, known: &Known, reads_names: bool) -> io::Resul
     let listed = |folder: &Path| Item::all_in(folder).unwrap_or_default();
     let in_class = |student: &Path| {
         let items = student.parent().map(listed).unwrap_or_default();
-        Located { around: items.clone(), items, named: Some(student.to_owned()) }
+        // Any other table next to a single submission may be there by chance.
+        let around = items.iter().filter(|item| Roster::is_named(item)).cloned().collect();
+        Located { around, items, named: Some(student.to_owned()) }
     };
     // The path may also be that of the archive in a student's folder.
     let students = || item.path.ancestors().take(2).filter(|it| it.parent().is_some());
