@@ -1,8 +1,9 @@
-//! Explains the cells of a gradebook that differ from the points in the tables.
+//! Explains the cells of a gradebook that differ from the points in the tables and the reports.
 
 use super::target::Target;
 use super::{class_maximum, number, part_names};
 use crate::results::Report;
+use crate::results::ledger::Books;
 use crate::students::roster::parts_in;
 
 /// The notes for one column. Each continues a sentence that begins with the column's heading.
@@ -43,4 +44,25 @@ pub(super) fn caveats(target: Target<'_>, reports: &[Report]) -> Vec<String> {
         caveats.push(format!("names another part than {parts}; --column names another column"));
     }
     caveats
+}
+
+/// Tells each student whose cell can differ from the report why it does.
+pub(crate) fn explain_to_students(target: Target<'_>, books: &Books, reports: &mut [Report]) {
+    for report in reports {
+        let (Some(id), Some(cell)) = (report.id(), target.grade(report)) else { continue };
+        let mut sentences = Vec::new();
+        if books.withheld.contains(&(target.column.key.clone(), id.clone())) {
+            sentences
+                .push("The gradebook has another grade, which your instructor checks.".to_owned());
+        } else if report.grade().as_ref() != Some(&cell) {
+            let maximum = target.scale.or(target.column.points_max).map(number).unwrap_or_default();
+            sentences.push(format!("The gradebook shows this as {cell} of {maximum}."));
+        }
+        if target.arithmetic().deducts_for_lateness && report.upload().is_some_and(|it| it.is_late)
+        {
+            let platform = target.lms.platform().name();
+            sentences.push(format!("This omits any late deduction that {platform} makes itself."));
+        }
+        report.gradebook_remark = sentences.join(" ");
+    }
 }

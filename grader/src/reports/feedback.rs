@@ -115,6 +115,10 @@ impl Feedback<'_> {
             report.late = None;
             report.doubt = None;
             report.decision = Decision::default();
+            // Every report says so, or the sentence itself would tell a partner about a decision.
+            "These are the points of the tests alone. Your grade in the gradebook also includes \
+             any late penalty, any decision of your instructor, and any scaling."
+                .clone_into(&mut report.gradebook_remark);
         }
         let mut files = pictures_of_causes(&report, folder);
         unlink_other_pictures(&mut report, &files);

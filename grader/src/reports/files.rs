@@ -25,7 +25,8 @@ pub(crate) fn write_submission(report: &Report, folder: &Path) -> Result<(), Gra
 
 fn facts_beyond_log(report: &Report) -> String {
     let doubt = report.open_doubt().map_or("", |_| "in doubt");
-    [&report.decisions_in(ToString::to_string), doubt, &report.decision.comment].concat()
+    let decisions = report.decisions_in(ToString::to_string);
+    [&decisions, doubt, &report.decision.comment, &report.gradebook_remark].concat()
 }
 
 fn is_outdated(report: &Report, folder: &Path) -> bool {

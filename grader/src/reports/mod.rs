@@ -4,7 +4,7 @@
 //! `files`, and describe the file in `docs/results.md`.
 
 pub(crate) mod autolab;
-mod caveats;
+pub(crate) mod caveats;
 pub(crate) mod changes;
 pub(crate) mod class;
 mod class_page;

@@ -202,6 +202,10 @@ pub(crate) fn summary(report: &Report) -> String {
 
 /// The result in one or two lines.
 pub(crate) fn headline(report: &Report) -> String {
+    format!("{} {}", outcome(report), report.gradebook_remark).trim_end().to_owned()
+}
+
+fn outcome(report: &Report) -> String {
     if let Some(doubt) = report.open_doubt() {
         let omitted = if doubt.is_about_lateness() {
             "any late penalty"

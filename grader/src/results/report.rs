@@ -109,6 +109,9 @@ pub(crate) struct Report {
     /// For a term: a description of each deadline's upload time and lateness.
     #[serde(skip)]
     pub(crate) late_deadlines: Vec<String>,
+    /// Tells the student why the gradebook may show another grade than this report.
+    #[serde(skip)]
+    pub(crate) gradebook_remark: String,
     /// For a deadline in a term: its name.
     #[serde(skip)]
     pub(crate) deadline: String,

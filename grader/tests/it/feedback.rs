@@ -143,3 +143,20 @@ fn moodle_gets_the_numbers_of_participants_and_never_that_of_a_group() {
         report(&files["1"]).contains("<h1>Ada_2 Quill<") && report(&files["2"]).contains("<h1>Bo<")
     );
 }
+
+#[test]
+fn a_report_says_why_the_gradebook_shows_another_grade() {
+    let class = Class::graded();
+    let says = |name: &str, text: &str| class.lab.read(&format!("{name}/report.md")).contains(text);
+    assert!(!says("ada_4101", "gradebook") && !says("ada_4101", "omits"));
+    assert!(says("cyd_4103", "omits any late deduction that Canvas makes"));
+    let mut shared = delivered(&class, canvas).into_values();
+    assert!(shared.all(|it| report(&it).contains("the points of the tests alone")));
+
+    let export = "Student,ID,Lab 2A (1)\nPoints Possible,,100\nAda,4101,\nBo,4102,\nCyd,4103,\n";
+    class.lab.write("wide.csv", export);
+    class.grade("download --roster wide.csv --scale");
+    assert!(says("ada_4101", "10 of 10 points. The gradebook shows this as 100 of 100."));
+    class.run("decide results --no-scale");
+    assert!(!says("ada_4101", "gradebook"));
+}

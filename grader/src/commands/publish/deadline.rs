@@ -7,6 +7,7 @@ use std::path::PathBuf;
 use super::draft::Draft;
 use super::scale;
 use crate::error::GradeError;
+use crate::reports::caveats::explain_to_students;
 use crate::reports::gradebook::{self, Sheet};
 use crate::reports::target::Target;
 use crate::reports::{class_maximum, feedback, files, lateness, number, part_names};
@@ -86,7 +87,10 @@ impl Draft<'_> {
             self.adopt(roster, target, &reports)?;
         }
         self.write_lineage(self.before, &reports)?;
-        let reports = self.decisions.apply(reports);
+        let mut reports = self.decisions.apply(reports);
+        if let Some((_, target)) = import {
+            explain_to_students(target, &self.books, &mut reports);
+        }
         lateness::without_policy(&reports).into_iter().for_each(|it| self.closing.note(it));
         files::refresh(self.ledger, &reports)?;
         if let Some((roster, target)) = import {

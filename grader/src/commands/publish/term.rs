@@ -8,6 +8,7 @@ use super::draft::Draft;
 use super::scale;
 use crate::commands::merge::deadlines::{Deadline, Joined, Term};
 use crate::error::GradeError;
+use crate::reports::caveats::explain_to_students;
 use crate::reports::closing::{Commands, Todo};
 use crate::reports::files;
 use crate::reports::gradebook::{self, Sheet};
@@ -106,11 +107,12 @@ impl Draft<'_> {
             self.see(&exports, target.column);
             self.adopt(roster, target, &totals)?;
         }
-        let totals = self.decisions.apply(totals);
+        let mut totals = self.decisions.apply(totals);
         match total {
             Ok(None) => {}
             Ok(Some(target)) => {
                 self.withhold_totals(target, &totals);
+                explain_to_students(target, &self.books, &mut totals);
                 self.write_gradebook(roster, vec![Sheet { target, reports: totals.clone() }])?
             }
             Err(_) if heading.is_none() && has_all_columns => {
