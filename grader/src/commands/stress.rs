@@ -22,6 +22,7 @@ use crate::run::runner::{FinishedRun, Purpose, Runner};
 use crate::run::shard;
 use crate::run::supervise::Output;
 use crate::run::verdict::Verdict;
+use crate::support::files::ignore_in_git;
 use crate::support::interrupt;
 use crate::support::print::{self, remark};
 
@@ -220,6 +221,7 @@ impl Results {
         } else {
             Log::begin(&folder, head.clone())?
         };
+        ignore_in_git(&folder)?;
         Ok(Results { log, tally, reaches: Reaches::new(), keep: args.keep, _locks: locks })
     }
 

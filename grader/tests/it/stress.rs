@@ -56,6 +56,7 @@ fn passed_runs_are_counted_and_not_kept() {
     assert_eq!(output.row("2A::passes "), "2A::passes 500 0 0 % 0.60 % 0");
     assert_eq!(output.row("any of 2A"), "any of 2A 500 0 0 % 0.60 % 0");
     assert!(!fixture.path("all/failures").exists(), "there are no failures to keep");
+    assert!(fixture.path("all/.gitignore").exists());
     let head = &lines(&fixture.path("all/runs.jsonl"))[0];
     assert_eq!((&head["line"], &head["shard"]), (&"head".into(), &"1/1".into()), "{head}");
     assert_eq!(head["framework_version"], env!("CARGO_PKG_VERSION"), "{head}");
