@@ -4,7 +4,7 @@ use anyhow::{Result, ensure};
 use xshell::Shell;
 
 use super::driver::Bench;
-use super::{checkout, handout, large_store, search, serve, state};
+use super::{checkout, grading, handout, large_store, search, serve, state};
 use crate::figures::Figures;
 use crate::steps;
 
@@ -23,6 +23,8 @@ const STEPS: &[Step] = &[
     Step::new("handout::stress", "a stress run of 2A to 2D", handout::stress),
     Step::new("handout::run-2", "2A to 2D in a release build", handout::run_2),
     Step::new("handout::run-3", "3A and 3B in a release build", handout::run_3),
+    Step::new("grading::cost", "a default grading of correct code", grading::cost),
+    Step::new("grading::luck", "the points of flaky code under ten secrets", grading::luck),
     Step::new("search::cost", "the randomized tests of a grading", search::cost),
     Step::new("search::catch", "the time until they catch a rare mutant", search::catch),
     Step::new("state", "the time and space of real state in reports", state::measure),

@@ -5,6 +5,7 @@ mod checkout;
 mod cluster;
 mod command;
 mod driver;
+mod grading;
 mod handout;
 mod large_store;
 mod search;
