@@ -35,11 +35,11 @@ pub(crate) fn checkout(act: &Act) -> Shell {
     course
 }
 
-/// The guide's commands that make a secret and grade with it, changed to use a fixed secret. The
-/// secret decides the seeds, so a random one would make a failure of this test impossible to
-/// repeat.
+/// The guide's grading command, changed to use a fixed secret. The secret decides the seeds, so a
+/// random one would make a failure of this test impossible to repeat.
 pub(crate) fn grading_with_secret(act: &Act) -> Quote {
-    act.script("docs/instructor-guide.md", "head -c 32").with("/dev/urandom", "grade.sh")
+    act.quote("docs/instructor-guide.md", "./grade.sh download.zip 2A")
+        .with("--out", "--secret grade.sh --out")
 }
 
 /// Gives the hand-out `lab` a built framework, to save the time of its first build.

@@ -34,7 +34,7 @@ fn finals(course: &Shell) -> [String; 2] {
 /// Ann's servers wait too long for an election. Bob's are correct.
 fn grade_and_send_reports(act: &Act, course: &Shell) {
     course.write("export.csv", &class::export(&["2A"], 0));
-    class::download(course, &[(ANN, "slow.tar.gz"), (BOB, "good.tar.gz")]);
+    class::download(course, &[(ANN, "slow.tar.gz"), (&BOB.replace('_', "_LATE_"), "good.tar.gz")]);
     course.run(&*course::grading_with_secret(act)).exits_with(1).says("sandbox: contained");
     assert_eq!(finals(course), ["0", "15"]);
     course.has("results-2A/class.html");
@@ -114,7 +114,7 @@ fn grade_a_folder(act: &Act, course: &Shell) {
         ["ann", "team-3", "team-3-2"].map(|it| class::score(course, "results", it, "final"));
     assert_eq!(finals, ["15", "12", "12"], "the team is late");
 
-    course.run(&*act.quote("docs/autograders.md", "parallel ./grade.sh")).succeeds();
+    course.run(&*act.script("docs/autograders.md", "parallel ./grade.sh")).succeeds();
     course.run("./grade.sh merge share-* --out merged").succeeds();
     assert_eq!(course.read("merged/scores.csv"), course.read("results/scores.csv"));
 }
@@ -123,7 +123,7 @@ fn add_hidden_tests(act: &Act, course: &Shell) {
     course.write("../hidden/mod.rs", &act.quote(GUIDE, "// ../hidden/mod.rs"));
     course.write("../hidden/grading.toml", &act.quote(GUIDE, "# ../hidden/grading.toml"));
     course
-        .run("./grade.sh good.tar.gz 2H --hidden ../hidden --clock virtual --out results-2H")
+        .run("./grade.sh good.tar.gz 2A --hidden ../hidden --clock virtual --out results-2H")
         .succeeds();
     assert_eq!(class::score(course, "results-2H", "good", "2H"), "5");
 }

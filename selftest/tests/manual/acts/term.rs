@@ -182,10 +182,7 @@ impl Term {
         uploads.extend((deadline == "4B").then_some((BOB, "../controller.tar.gz")));
         class::download(course, &uploads);
         let script = match deadline {
-            "1A" => act.quote(
-                INSTRUCTOR,
-                "./grade.sh download.zip 2A --roster export.csv --out results-2A",
-            ),
+            "1A" => act.quote(INSTRUCTOR, "./grade.sh download.zip 2A"),
             _ => course::grading_with_secret(act),
         };
         let script = script.with("zip 2A", &format!("zip {parts}"));
