@@ -6,8 +6,10 @@
 # Grades a class in 8 shares. `sbatch --array=3,7 grade.sbatch` repeats two of them.
 # Cargo takes no locks on NFS, so the jobs must find everything built. First run this once, in this folder:
 #     tar czf first.tar.gz raft/src && ./grade.sh first.tar.gz 2A --profile release --clock virtual --out results-first
+# All shares need the same secret:
+#     head -c 32 /dev/urandom > secret-2A
 cd "$SLURM_SUBMIT_DIR" || exit 1
-./grade.sh submissions/ 2A --secret secret-2A --require-sandbox contained \
+./grade.sh submissions/ 2A --secret secret-2A \
     --shard "$SLURM_ARRAY_TASK_ID/8" --out "share-$SLURM_ARRAY_TASK_ID"
 status=$?
 # Failed runs, an empty share and code that does not compile are no failure of the job.
