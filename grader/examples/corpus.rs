@@ -53,7 +53,7 @@ fn main() -> ExitCode {
     let points = points(&root, folder.path());
     let mut grader = Command::new(root.join("grade.sh"));
     grader.arg(&submissions).args(TESTS).arg("--out").arg(&out).arg("--grading").arg(&points);
-    grader.args(["--runs", "1"]);
+    grader.args(["--runs", "1", "--seed", "1"]);
     let status = grader.status().expect("the grader runs");
 
     let mut wrong = Vec::new();

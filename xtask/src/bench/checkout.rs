@@ -31,7 +31,7 @@ pub(super) fn lab5(bench: &mut Bench<'_>) -> Result<()> {
     cmd!(sh, "python3 -B xtask/python/solutions.py {folder} reference extended").run()?;
     let grade = |name: &str, arguments: &str| {
         sh.remove_path(format!("{folder}/results"))?;
-        let flags = format!("--profile release --out {folder}/results");
+        let flags = format!("--profile release --seed 1 --out {folder}/results");
         cpu_seconds(sh, &format!("./grade.sh {folder}/solution-{name} {arguments} {flags}"))
     };
     // Build the framework first, unmeasured: an instructor builds it once for all submissions.

@@ -80,7 +80,7 @@ pub(super) fn failure(bench: &mut Bench<'_>) -> Result<()> {
 
 fn grade(lab: &Shell, arguments: &str) -> Result<f64> {
     lab.remove_path("../results")?;
-    let flags = "--grading ../tree/tests/grading.toml --out ../results";
+    let flags = "--grading ../tree/tests/grading.toml --seed 1 --out ../results";
     cpu_seconds(lab, &format!("./grade.sh ../ann.tar {arguments} {flags}"))
 }
 

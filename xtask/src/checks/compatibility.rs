@@ -73,7 +73,7 @@ pub(crate) fn lab5(sh: &Shell) -> Result<()> {
         for path in ["raft/src", "selftest/extended/raft/src"] {
             unpack(sh, &format!("{commit}:{path}"), &sources)?;
         }
-        cmd!(sh, "./grade.sh {folder}/class 5A 5B 5C 5R --clock virtual --runs 2")
+        cmd!(sh, "./grade.sh {folder}/class 5A 5B 5C 5R --clock virtual --runs 2 --seed 1")
             .arg("--out")
             .arg(folder.join("results"))
             .run()?;

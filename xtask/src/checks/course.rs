@@ -11,7 +11,7 @@ use crate::shell::{self, ExitCodes, VERDICTS};
 const SUBMISSION_COUNT: usize = 50;
 /// The arguments of each grading. They select the virtual clock, because two gradings of a mutant
 /// may differ under the real one.
-const GRADED: [&str; 5] = ["2A", "2B", "2X", "--clock", "virtual"];
+const GRADED: [&str; 7] = ["2A", "2B", "2X", "--clock", "virtual", "--seed", "1"];
 
 /// The script of the job array. The grader takes its shard from Slurm's variables.
 const SLURM_JOB: &str = r#"#!/bin/sh

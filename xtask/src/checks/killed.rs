@@ -22,8 +22,9 @@ pub(crate) fn check(sh: &Shell) -> Result<()> {
     let class = write_class(sh, folder, SUBMISSION_COUNT)?;
     // Use a private TMPDIR, so that the files of other gradings do not count as leftovers.
     let tmp = sh.create_dir(folder.join("tmp"))?;
-    let grade =
-        |name: &str| cmd!(sh, "./grade.sh {class} 2A --out {folder}/{name}").env("TMPDIR", &tmp);
+    let grade = |name: &str| {
+        cmd!(sh, "./grade.sh {class} 2A --seed 1 --out {folder}/{name}").env("TMPDIR", &tmp)
+    };
 
     // The first grading also builds the framework, so only the second is timed.
     grade("first").read_expecting(VERDICTS)?;

@@ -57,7 +57,7 @@ fn grade_references(sh: &Shell, releases: &[PathBuf], flags: &[&str]) -> Result<
             sh,
             "./grade.sh {release}/{REFERENCE} --grading {release}/grading.toml --out {results}"
         )
-        .args(["--clock", "virtual", "--runs", "1"])
+        .args(["--clock", "virtual", "--runs", "1", "--seed", "1"])
         .args(flags)
         .run()?;
     }

@@ -90,7 +90,7 @@ fn grade(sh: &Shell, names: &[&str], tests: &[String], effort: &Effort<'_>) -> R
     let folder = shell::empty_folder(sh, format!("{}/{}", effort.folder, names.join("+")))?;
     cmd!(sh, "python3 -B xtask/python/solutions.py {folder}/class {names...}").run()?;
     cmd!(sh, "./grade.sh {folder}/class {tests...} --out {folder}/results")
-        .args(["--clock", "virtual", "--runs", &effort.seeds.to_string()])
+        .args(["--clock", "virtual", "--seed", "1", "--runs", &effort.seeds.to_string()])
         .args(effort.grader_flags)
         .run_expecting(VERDICTS)?;
     let tally = |name: &&str| {
