@@ -19,10 +19,11 @@ use crate::students::roster::{Member, Roster};
 use crate::support::print::some_of;
 use crate::support::text::{plain_number, without_formula};
 
-/// The names of the file with all students, and of the file with only the students whose points
-/// have changed since the first gradebook.
+/// The names of the files with all students, with those whose points have changed since the first
+/// gradebook or the last export, and with those whose points this command changes.
 const ALL: &str = "gradebook";
 const CHANGES: &str = "gradebook-changes";
+const LATEST: &str = "gradebook-latest";
 
 /// A student, with a cell for each column.
 type Row<'a> = (&'a Member, Vec<String>);
@@ -48,7 +49,8 @@ type Filled = BTreeMap<String, String>;
 
 /// Removes the gradebook files, so that an old one is not mistaken for that of the new results.
 pub(crate) fn remove(ledger: &mut Transaction) -> Result<(), GradeError> {
-    let names = [ALL, CHANGES].map(|name| ["csv", "xls"].map(|ending| format!("{name}.{ending}")));
+    let names =
+        [ALL, CHANGES, LATEST].map(|name| ["csv", "xls"].map(|ending| format!("{name}.{ending}")));
     names.iter().flatten().try_for_each(|name| ledger.remove(name))
 }
 
@@ -121,6 +123,14 @@ impl Gradebook<'_> {
         };
         let path = write(ALL, &all)?;
         let changes = if changed.is_empty() { None } else { Some(write(CHANGES, &changed)?) };
+        // Importing an earlier correction again would replace any edit of its cell since then.
+        let is_new = |member: &Member| {
+            let id = id_of(member);
+            let [old, new] = [&books.earlier_offers, &books.offers];
+            columns.iter().any(|it| old.latest(&it.key, id) != new.latest(&it.key, id))
+        };
+        let (latest, earlier): (Vec<_>, Vec<_>) =
+            changed.iter().cloned().partition(|(member, _)| is_new(member));
 
         // For a term, the gradebook of a deadline may have been imported and edited since.
         let mut earlier_offers = books.other_offers.iter().chain([&books.earlier_offers]);
@@ -132,13 +142,25 @@ impl Gradebook<'_> {
         closing.import = match changes {
             _ if all.is_empty() => None,
             _ if is_first || books.is_export_new => Some(whole),
-            Some(changes) => Some(format!(
-                "{changes}: the corrections for {}. If you have imported nothing yet, take {path}",
-                labels(&changed)
-            )),
-            None => Some(format!(
-                "{whole}, unless you have already. It would replace later edits there"
-            )),
+            None => {
+                Some(format!("{whole}, unless you have imported it already. No grade in it is new"))
+            }
+            Some(changes) => {
+                let mut files = format!(
+                    "one file. So far you have imported:\n    nothing: take {whole}\n    \
+                     the first gradebook: take {changes}, for {}",
+                    labels(&changed)
+                );
+                if !earlier.is_empty() {
+                    let rest = match latest.as_slice() {
+                        [] => "no file".to_owned(),
+                        rows => format!("{}, for {}", write(LATEST, rows)?, labels(rows)),
+                    };
+                    files +=
+                        &format!("\n    also the changes for {}: take {rest}", labels(&earlier));
+                }
+                Some(files)
+            }
         };
         if !changed.is_empty() {
             form.advice.into_iter().for_each(|advice| closing.note(advice));

@@ -53,7 +53,7 @@ fn a_second_import_has_only_the_corrections() {
     assert!(!class.path(CHANGES).exists());
     class.grade("late/dov_4104_900003_lab.zip");
     assert_eq!(class.imported(CHANGES, LAB), ["4104 10"]);
-    assert_says(&class.grade(BO), &["ready to import results/gradebook-changes.csv"]);
+    assert_says(&class.grade(BO), &["ready to import", "take results/gradebook-changes.csv"]);
     assert_eq!(class.imported(CHANGES, LAB), ["4102 10", "4104 10"], "no export shows Dov's yet");
 
     // Dov's points were imported, and Bo's were not. Cyd's were raised, and the lab has a new title.
@@ -241,4 +241,16 @@ fn deleting_an_adopted_grade_leaves_the_instructors_row() {
         &["cyd_4103 from 5 to 7", "has lost the grader's row for cyd_4103"],
     );
     assert!(!class.decide("results", "student,points\n").err.contains("has lost"));
+}
+
+#[test]
+fn a_correction_can_be_imported_without_repeating_an_earlier_one() {
+    let class = Class::graded();
+    let latest = "results/gradebook-latest.csv";
+    class.decide("results", "student,points\nbo,5\n");
+    assert!(!class.path(latest).exists(), "the changes have no earlier correction");
+    let output = class.decide("results", "student,points\nbo,5\nada,9\n");
+    assert_says(&output, &[&format!("also the changes for bo_4102: take {latest}, for ada_4101")]);
+    assert_eq!(class.imported(CHANGES, LAB), ["4101 9", "4102 5"]);
+    assert_eq!(class.imported(latest, LAB), ["4101 9"]);
 }

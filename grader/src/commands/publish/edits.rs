@@ -16,8 +16,15 @@ use crate::support::print::some_of;
 use crate::support::text::plain_number;
 
 const SCORES: &str = "scores.csv";
-const TABLES: [&str; 5] =
-    [SCORES, "gradebook.csv", "gradebook.xls", "gradebook-changes.csv", "gradebook-changes.xls"];
+const TABLES: [&str; 7] = [
+    SCORES,
+    "gradebook.csv",
+    "gradebook.xls",
+    "gradebook-changes.csv",
+    "gradebook-changes.xls",
+    "gradebook-latest.csv",
+    "gradebook-latest.xls",
+];
 
 /// Keeps a copy of each new table, for the next comparison.
 pub(super) fn keep_tables(ledger: &mut Transaction) -> Result<(), GradeError> {

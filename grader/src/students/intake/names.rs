@@ -9,7 +9,7 @@ use crate::support::text::{composed, folded, is_invisible, is_of_word};
 const FOLDER_BYTES_MAX: usize = 200;
 
 /// The grader's own files in a results folder. No student's folder may have one of these names.
-const RESERVED: [&str; 9] = [
+const RESERVED: [&str; 11] = [
     "class.html",
     "deadlines",
     "decisions.csv",
@@ -17,6 +17,8 @@ const RESERVED: [&str; 9] = [
     "gradebook.xls",
     "gradebook-changes.csv",
     "gradebook-changes.xls",
+    "gradebook-latest.csv",
+    "gradebook-latest.xls",
     "scores.csv",
     "summary.json",
 ];
