@@ -97,3 +97,14 @@ fn an_earlier_grade_does_not_stand_in_for_an_upload_that_cannot_be_opened() {
     class.lab.write("download/ada_4101_900008_lab.zip", upload(true));
     assert_says(&class.grade("download"), &["ready to import"]);
 }
+
+#[test]
+fn a_regrade_does_not_take_the_download_of_the_next_deadline() {
+    let class = Class::graded();
+    for name in ["ada_4101", "bo_4102", "cyd_LATE_4103"] {
+        class.lab.write(&format!("next/{name}_910001_lab.zip"), upload(true));
+    }
+    class.assert_stops("results", class.grading("next"), &["download of another deadline"]);
+    class.grade("next 2A");
+    assert_eq!(class.finals("results")[1], "10");
+}

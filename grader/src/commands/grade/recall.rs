@@ -54,6 +54,9 @@ impl Folder<'_> {
         let parts =
             Vec::from_iter(tests.iter().map(|it| part_of(it).to_owned()).collect::<BTreeSet<_>>());
         self.check_tests(&parts, &tests, &grading)?;
+        if words.is_empty() {
+            self.check_download(&parts)?;
+        }
         let Chosen { seeds, secret, seed } =
             secret::choose(args, self.path, old, self.lines, &mut recalled)?;
 
@@ -155,6 +158,25 @@ impl Folder<'_> {
                 &format!("the same command with {earlier}, or with the whole class"),
             )
         })
+    }
+
+    /// Stops a regrade with the next deadline's download, which often has the same file name.
+    fn check_download(&self, parts: &[String]) -> Result<(), GradeError> {
+        // Of one or two students, all may well have uploaded again.
+        if self.graded().count() < 3 || !self.has_other_uploads() {
+            return Ok(());
+        }
+        let why = format!(
+            "most students in `{}` have another upload now, so this may be the download of another \
+             deadline",
+            self.path.display()
+        );
+        let instead = format!(
+            "the same command with its parts and another --out\n        \
+             or with {}, if the new uploads are for this deadline",
+            parts.join(" ")
+        );
+        Err(GradeError::usage(why, &instead))
     }
 
     /// Fails if the existing results were graded with a flag that this command lacks. A folder from

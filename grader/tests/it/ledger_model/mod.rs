@@ -85,7 +85,8 @@ impl Game {
         let mut message = format!("{} --out {part}", path.unwrap_or(format!("sent-{deadline}")));
         let mut is_given = || old.is_none() || self.random.random_bool(0.3);
         let [has_part, has_secret, has_points, has_roster] = [(); 4].map(|()| is_given());
-        if has_part {
+        // Many new uploads without a part would look like the download of another deadline.
+        if has_part || (student.is_none() && 3 <= book.results.iter().flatten().count()) {
             message.push_str(&format!(" {part}"));
         }
         if has_secret {
