@@ -5,6 +5,7 @@ use std::fmt;
 use serde::{Serialize, Serializer};
 
 use crate::students::intake::shown;
+use crate::support::digest::short_digest;
 
 /// An instructor's overrides for one student. The field names are those of the JSON results.
 #[derive(Clone, Debug, Default, PartialEq, Serialize)]
@@ -65,6 +66,11 @@ impl Decision {
     /// Whether the days late in the roster no longer matter.
     pub(crate) fn settles_lateness(&self) -> bool {
         self.days_late.is_some() || self.is_fixed() || self.is_dropped
+    }
+
+    /// Changes if the instructor edits the days late, or confirms them with another reason.
+    pub(crate) fn lateness_digest(&self) -> String {
+        short_digest([format!("{:?}", self.days_late).as_str(), &self.reason])
     }
 
     /// Whether both decisions set the grade, the attempt, or the days late.

@@ -17,6 +17,11 @@ pub(crate) enum Doubt {
     PunctualUpload,
     /// The roster's days late were stated when the student's sources had this hash.
     DaysOfOtherUpload(String),
+    /// The days late were decided when the student had other sources. Both fields are hashes.
+    DaysDecidedBefore {
+        sources: String,
+        decision: String,
+    },
     /// The roster has other days late than when the student was graded.
     NewDaysLate,
     /// The results are those of an earlier upload, because the latest one could not be graded.
@@ -35,12 +40,17 @@ impl Doubt {
             Doubt::DaysUnknown
                 | Doubt::PunctualUpload
                 | Doubt::DaysOfOtherUpload(_)
+                | Doubt::DaysDecidedBefore { .. }
                 | Doubt::NewDaysLate
         )
     }
 
     pub(super) fn is_settled_by(&self, decision: &Decision) -> bool {
         match self {
+            Doubt::DaysDecidedBefore { decision: earlier, .. } => {
+                decision.is_fixed()
+                    || (decision.settles_lateness() && decision.lateness_digest() != *earlier)
+            }
             _ if self.is_about_lateness() => decision.settles_lateness(),
             Doubt::LaterUpload(_) => decision.is_fixed() || decision.attempt.is_some(),
             _ => decision.is_fixed(),
@@ -59,6 +69,9 @@ impl fmt::Display for Doubt {
             }
             Doubt::DaysOfOtherUpload(_) => {
                 f.write_str("the roster is older than the upload, so its days late may be wrong")
+            }
+            Doubt::DaysDecidedBefore { .. } => {
+                f.write_str("the days late were decided for an earlier upload")
             }
             Doubt::NewDaysLate => f.write_str("the roster has other days late than the results"),
             Doubt::LaterUpload(why) => write!(f, "the latest upload is not graded: {why}"),

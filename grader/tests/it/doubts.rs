@@ -108,3 +108,21 @@ fn a_regrade_does_not_take_the_download_of_the_next_deadline() {
     class.grade("next 2A");
     assert_eq!(class.finals("results")[1], "10");
 }
+
+#[test]
+fn decided_days_late_do_not_pass_to_a_new_upload_but_an_extension_does() {
+    for (days, points) in [(1, ""), (0, "10")] {
+        let class = Class::graded();
+        class.decide("results", &format!("student,days_late\ncyd,{days}\n"));
+        class.grade("download");
+        assert_ne!(class.finals("results")[2], "", "it is the same upload");
+        class.lab.write("download/cyd_LATE_4103_900009_lab.zip", other_good_upload());
+        for _ in 0..2 {
+            class.grade("download");
+            assert_eq!(class.finals("results")[2], points);
+        }
+        class.decide("results", "student,days_late,reason\ncyd,1,the same day\n");
+        class.grade("download");
+        assert_eq!(class.finals("results")[2], "9");
+    }
+}

@@ -33,6 +33,9 @@ fn step(report: &Report, is_term: bool, closing: &Closing) -> Option<(String, St
             Doubt::InDeadline => in_deadline(closing),
             Doubt::FarAboveMaximum(_) => commands
                 .decide_after("correct it, or enter it on the learning platform and delete it,"),
+            Doubt::DaysDecidedBefore { .. } => {
+                commands.decide_after("correct `days_late`, or confirm it with a new `reason`,")
+            }
             Doubt::NewDaysLate | Doubt::OtherAttempt(_) => commands.grade_class(),
             Doubt::LaterUpload(_) => {
                 format!("{}, when that is solved\n{by_hand}", commands.grade_class())

@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use crate::results::{Report, SOURCES, Status, Subject};
+use crate::results::{Doubt, Report, SOURCES, Status, Subject};
 use crate::students::intake::{self, Sent, Upload};
 use crate::students::lms::Lateness;
 use crate::students::roster::{Cell, Member};
@@ -18,6 +18,8 @@ pub(crate) struct Entry {
     pub(super) member: Option<Member>,
     pub(crate) work: Work,
     pub(super) statement: Statement,
+    /// The doubt that arises unless the sources are those for which days late were decided.
+    pub(super) doubt_if_changed: Option<Doubt>,
     /// Whether a partner's upload counts, and the student has sent the same code.
     pub(super) has_sent_copy: bool,
     /// Other folders of results that belong to this student, and that this entry replaces.
@@ -108,6 +110,7 @@ impl Entry {
             member: member.cloned(),
             work,
             statement: Statement::NoRoster,
+            doubt_if_changed: None,
             has_sent_copy: false,
             replaces: Vec::new(),
         }

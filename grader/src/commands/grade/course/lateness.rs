@@ -2,7 +2,7 @@
 
 use super::entry::{Entry, Statement};
 use crate::lab::points::LatePolicy;
-use crate::results::{Doubt, Report};
+use crate::results::{Decision, Doubt, Report};
 use crate::students::lms::Lateness;
 
 impl Statement {
@@ -33,8 +33,29 @@ impl Statement {
 }
 
 impl Entry {
+    /// Ties decided days late to the `old` sources. An extension, which is 0, holds for any upload.
+    pub(super) fn bind_decided_days(&mut self, old: &Report, decision: &Decision) {
+        let digest = decision.lateness_digest();
+        self.doubt_if_changed = match &old.doubt {
+            _ if decision.days_late.unwrap_or(0) == 0 => None,
+            Some(Doubt::DaysDecidedBefore { decision, .. }) if *decision == digest => {
+                old.doubt.clone()
+            }
+            _ if old.status.has_points() && old.decision.lateness_digest() == digest => old
+                .sources
+                .clone()
+                .map(|sources| Doubt::DaysDecidedBefore { sources, decision: digest }),
+            _ => None,
+        };
+    }
+
     /// Why the penalty under `policy` is not certain. `sources` is the hash of the graded ones.
     pub(crate) fn doubt_about_lateness(&self, policy: &LatePolicy, sources: &str) -> Option<Doubt> {
+        if let Some(Doubt::DaysDecidedBefore { sources: earlier, .. }) = &self.doubt_if_changed
+            && earlier != sources
+        {
+            return self.doubt_if_changed.clone();
+        }
         let student = &self.student;
         let upload = student.upload.as_ref()?;
         // The download may show whether the upload is late: by a mark, or by its time.

@@ -128,6 +128,11 @@ impl Course {
                     Statement::about(entry, old, roster.has_days_late(), are_days_repeated);
             }
         }
+        for entry in &mut entries {
+            if let Some(old) = graded.get(&entry.name) {
+                entry.bind_decided_days(old, &decisions.about(&old.subject()));
+            }
+        }
         let is_whole = others.iter().all(|entry| !graded.contains_key(&entry.name));
 
         let outdated = outdated_lines(&known, &entries, is_class);
