@@ -35,7 +35,7 @@ pub(crate) fn write(
         return Ok(());
     };
     let path = ledger.folder().join(ARCHIVE);
-    let (addressed, mut left_out) = address(lms, roster, reports);
+    let (addressed, left_out) = address(lms, roster, reports);
     let platform = lms.platform().name();
     if !addressed.is_empty() {
         let files: io::Result<Vec<File>> =
@@ -43,23 +43,41 @@ pub(crate) fn write(
         let bytes = files.and_then(|files| pack::zip(&files, CompressionMethod::Stored));
         ledger.write(ARCHIVE, &bytes.map_err(GradeError::not_written(&path))?)?;
         let count = counted(addressed.len(), "report");
-        closing.lines.push(if path.exists() {
-            format!("note    {} is up to date, with {count}", path.display())
-        } else {
-            format!("upload  {}: {count}, with \"{action}\" in {platform}", path.display())
-        });
+        let path = path.display();
+        let changed = with_new_report(ledger, addressed.iter().map(|it| &it.report.submission));
+        if !ledger.folder().join(ARCHIVE).exists() {
+            closing.lines.push(format!("upload  {path}: {count}, with \"{action}\" in {platform}"));
+        } else if ledger.changes(ARCHIVE) && !changed.is_empty() {
+            let names = some_of(&changed);
+            closing
+                .lines
+                .push(format!("upload  {path} again, or send {names} the new report.html"));
+        }
     }
     let with_comment =
         addressed.iter().filter(|it| it.file.is_shared && !it.report.decision.comment.is_empty());
-    left_out.extend(with_comment.map(|it| &it.report.submission));
-    left_out.retain(|name| ledger.changes(&format!("{name}/report.html")));
-    if !left_out.is_empty() {
-        closing.todo(
-            format!("no file in {ARCHIVE} is sure to reach only {}", some_of(&left_out)),
-            format!("send {} yourself", closing.commands.file("NAME/report.html")),
-        );
+    let with_comment = Vec::from_iter(with_comment.map(|it| &it.report.submission));
+    for (names, what) in [
+        (left_out, format!("{ARCHIVE} has no report for")),
+        (with_comment, format!("partners can read {ARCHIVE}, so it lacks your comment to")),
+    ] {
+        let names = with_new_report(ledger, names.into_iter());
+        let folder = match names.as_slice() {
+            [] => continue,
+            [only] => only,
+            _ => "NAME",
+        };
+        let file = closing.commands.file(&format!("{folder}/report.html"));
+        closing.todo(format!("{what} {}", some_of(&names)), format!("send {file} yourself"));
     }
     Ok(())
+}
+
+fn with_new_report<'a>(
+    ledger: &Transaction,
+    names: impl Iterator<Item = &'a String>,
+) -> Vec<&'a String> {
+    names.filter(|name| ledger.changes(&format!("{name}/report.html"))).collect()
 }
 
 struct Feedback<'a> {

@@ -50,10 +50,11 @@ fn report(archive: &[u8]) -> String {
 fn canvas_gets_the_current_report_of_each_sender() {
     let class = Class::graded();
     class.lab.write("4104.zip", upload(false));
-    assert_says(
-        &class.grade("4104.zip"),
-        &["feedback.zip is up to date, with 3 reports", "sure to reach only dov_4104\n"],
-    );
+    let output = class.grade("4104.zip");
+    assert_says(&output, &["has no report for dov_4104\n", "send results/dov_4104/report.html"]);
+    assert!(!output.err.contains("upload  "), "the archive is the same");
+    class.lab.write("again/ada_4101_900001_lab.zip", upload(false));
+    assert_says(&class.grade("again"), &["feedback.zip again, or send ada_4101 the new report"]);
     class.decide("results", "student,points,dropped\nada,7,\nbo,,yes\n");
     let files = delivered(&class, canvas);
     assert_eq!(Vec::from_iter(files.keys()), ["4101 900001", "4103 900001"]);
@@ -135,7 +136,7 @@ fn moodle_gets_the_numbers_of_participants_and_never_that_of_a_group() {
     }
     assert_says(
         &class.grade(&format!("all {FLAGS}")),
-        &["upload  results/feedback.zip: 2 reports", "sure to reach only Cyd_3, Dov_4\n"],
+        &["upload  results/feedback.zip: 2 reports", "has no report for Cyd_3, Dov_4\n"],
     );
     let files = delivered(&class, moodle);
     assert_eq!(Vec::from_iter(files.keys()), ["1", "2"]);
