@@ -5,7 +5,7 @@ use std::fmt::Write;
 
 use super::document::{self, Block, Link};
 use super::{assignment, counted, late_penalty_text, number, penalty, tally};
-use crate::results::{Cause, Cost, PartReport, Report, Status, TestReport};
+use crate::results::{Cause, Cost, Doubt, PartReport, Report, Status, TestReport};
 use crate::run::report::{PictureLink, RunReport};
 use crate::run::verdict::Verdict;
 use crate::support::text::printable;
@@ -209,6 +209,8 @@ fn outcome(report: &Report) -> String {
     if let Some(doubt) = report.open_doubt() {
         let omitted = if doubt.is_about_lateness() {
             "any late penalty"
+        } else if matches!(doubt, Doubt::LaterUpload(_)) {
+            "your latest upload, which could not be graded"
         } else {
             "your instructor's decision"
         };

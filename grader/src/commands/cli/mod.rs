@@ -395,7 +395,8 @@ Exit codes:
   6          a replay did not reproduce the earlier run
   120..124   infrastructure, worth another try: 120 no toolchain, or the grader does not
              build; 121 the battery cannot be built or listed; 122 no process can be
-             started; 123 results cannot be written; 124 the framework itself went wrong
+             started; 123 results cannot be written; 124 the framework itself went wrong,
+             or an upload cannot be read
   130        interrupted; the table so far was printed";
 
 #[cfg(test)]
