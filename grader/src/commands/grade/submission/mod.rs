@@ -1,10 +1,11 @@
 //! One submission, with everything that is known about it so far.
 
+mod pictures;
+mod reuse;
+
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Instant;
-
-use lab_picture::{Picture, View};
 
 use super::setting::{Setting, Taken};
 use crate::build::compat::rewrite::Rewrite;
@@ -16,29 +17,14 @@ use crate::error::GradeError;
 use crate::lab::points::Grading;
 use crate::reports::files;
 use crate::results::{self, Head, Log, LoggedRun, PICTURES, Report, SOURCES, Status, Workplace};
-use crate::run::picture::NoPicture;
 use crate::run::plan::{Plan, Run, SeedKeys};
-use crate::run::report::{PictureLink, RunReport};
+use crate::run::report::RunReport;
 use crate::run::verdict::clean;
 use crate::sandbox::Sandbox;
 use crate::students::intake::Sources;
 use crate::support::files::remove;
 use crate::support::interrupt::interrupted;
-
-/// A marker file in a submission's results. It exists from the build until the pictures are drawn,
-/// so that the next grading can draw those that an interrupted one has left out.
-const PICTURES_DUE: &str = ".pictures-due";
-
-/// How a trace is laid out for reports that show it as terminal text.
-const TRACE: View = View {
-    width: 100,
-    lines_max: Some(60),
-    every_message: false,
-    server: None,
-    term: None,
-    index: None,
-    is_colored: true,
-};
+use reuse::{open_log, remove_files_of_old_code, reusable_runs, rewrites_in, set_rewrites};
 
 /// How fast the battery of a submission runs.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -240,19 +226,6 @@ impl Submission {
         !self.open.is_empty() || has_failed && self.pictures_due().is_some_and(|file| file.exists())
     }
 
-    fn expect_pictures(&mut self) {
-        self.note(self.pictures_due().map_or(Ok(()), |file| files::write_text("", &file)));
-    }
-
-    pub(crate) fn pictures_drawn(&self) {
-        // If the marker cannot be removed, the next grading only draws the pictures again.
-        let _ = self.pictures_due().map(std::fs::remove_file);
-    }
-
-    fn pictures_due(&self) -> Option<PathBuf> {
-        Some(self.results.as_ref()?.folder.join(PICTURES_DUE))
-    }
-
     /// Records the result of building the submission.
     pub(crate) fn built(&mut self, result: Result<Built, NotBuilt>, grading: &Grading) {
         match result {
@@ -394,46 +367,6 @@ impl Submission {
         self.open.extract_if(.., |open| left_out.contains(&&*open)).collect()
     }
 
-    /// Writes the picture of a failed run to `file`, and links it in the report. If `made` is
-    /// `None`, links the page that an earlier grading of the same code has left.
-    pub(crate) fn keep_picture(
-        &mut self,
-        run: &Run,
-        file: &str,
-        made: Option<Result<Picture, NoPicture>>,
-    ) {
-        let Some(folder) = &self.pictures else { return };
-        let path = folder.join(file);
-        let picture = match made {
-            Some(Ok(mut picture)) => {
-                let sources = self.sources.as_deref();
-                picture.add_sources(|file| sources?.files.get(file).cloned());
-                let written = files::write_page(&picture, &path);
-                if written.is_err() {
-                    return self.note(written);
-                }
-                picture
-            }
-            // The run's failure message already says that the process died.
-            Some(Err(NoPicture::Died)) => return,
-            Some(Err(why)) => {
-                return self.report.add_picture(run, PictureLink::Missing(why.to_string()));
-            }
-            None => match std::fs::read_to_string(&path).ok().as_deref().and_then(Picture::of_page)
-            {
-                Some(picture) => picture,
-                None => return,
-            },
-        };
-        let path = if self.is_controlled {
-            format!("{PICTURES}/{file}")
-        } else {
-            path.display().to_string()
-        };
-        let trace = lab_picture::trace(&picture, &TRACE);
-        self.report.add_picture(run, PictureLink::Page { path, trace });
-    }
-
     /// Calculates the score so far, and writes it.
     pub(crate) fn write(&mut self) {
         self.report.set_complete(self.open.is_empty());
@@ -449,58 +382,6 @@ impl Submission {
             self.trouble = done.err();
         }
     }
-}
-
-/// Removes the files from a submission's earlier results that the new results might not overwrite.
-fn remove_files_of_old_code(folder: &Path) {
-    // Any of them may be missing.
-    let _ = std::fs::remove_file(folder.join("build.txt"));
-    let _ = std::fs::remove_dir_all(folder.join(PICTURES));
-    let _ = std::fs::remove_dir_all(folder.join(SOURCES));
-}
-
-/// Opens the log in `folder`, and returns it with its head and the runs that can be reused. Copies
-/// the log's remarks about compatibility rewrites into `head` and `report`.
-fn open_log(
-    folder: &Path,
-    head: &mut Head,
-    report: &mut Report,
-) -> Result<(Log, Head, Vec<RunReport>), GradeError> {
-    let known = reusable_runs(folder, head);
-    // If the log has all runs, nothing is built, so the remarks about rewrites must come from the
-    // log.
-    set_rewrites(report, known.iter().flat_map(|(known, _)| rewrites_in(known)));
-    head.report = Some(report.clone());
-    match known {
-        Some((known, runs)) => Ok((Log::open_for_append(folder)?, known, runs)),
-        None => Ok((Log::replace(folder, head.clone())?, head.clone(), Vec::new())),
-    }
-}
-
-/// The head and the runs of the log in `folder`, if they are valid under `head` too.
-fn reusable_runs(folder: &Path, head: &Head) -> Option<(Head, Vec<RunReport>)> {
-    let mut runs = Vec::new();
-    let known = results::read(folder, |entry| {
-        if let results::Entry::Run(logged) = entry {
-            runs.push(logged.run);
-        }
-    });
-    let known = known.ok()?;
-    let is_of_runs = known.report.as_ref().is_some_and(|it| it.status.is_of_runs());
-    (is_of_runs && known.has_same_runs(head)).then_some((known, runs))
-}
-
-fn rewrites_in(head: &Head) -> impl Iterator<Item = String> {
-    let remarks = head.report.iter().flat_map(|report| &report.remarks);
-    remarks.filter(|it| Rewrite::is_remark(it)).cloned()
-}
-
-/// Replaces the remarks about rewrites. Returns whether that has changed the report.
-fn set_rewrites(report: &mut Report, rewrites: impl Iterator<Item = String>) -> bool {
-    let before = report.remarks.clone();
-    report.remarks.retain(|remark| !Rewrite::is_remark(remark));
-    report.remarks.extend(rewrites);
-    report.remarks != before
 }
 
 /// Marks the tests that need `krate` as unable to run. `errors` are the compiler's errors, or
