@@ -144,9 +144,14 @@ impl Draft<'_> {
         let grade = target.ruling_for(report, &cell.grade);
         // A report names its deadline only in the folder of an academic term, which has a total.
         if grade.is_none() && !report.deadline.is_empty() {
-            self.closing.note(format!(
-                "`{text}` of {name} in `{heading}` is no score, so the total counts {ours}"
-            ));
+            self.closing.todo(
+                format!(
+                    "`{text}` of {name} in `{heading}` is no score, so the total counts {ours}"
+                ),
+                self.closing
+                    .commands
+                    .decide_after("unless that is right, fill `deadline` and `points`"),
+            );
         }
         let Some(grade) = grade else { return Ok(()) };
         if ours == cell.grade || decided.decision.is_dropped {
