@@ -252,7 +252,7 @@ fn a_grading_can_go_on_until_the_mutant_has_lost_enough() {
     let flags =
         ["mutants", "C7c", "--gradings", "1", "--seeds", "10", "--tests", "2B::basic_agree"];
     let out = grade(&[&flags[..], &["--min-loss", "1"]].concat());
-    assert!(out.contains("basic_agree 2/2\n") && out.contains("1 point: 1 of 1"), "{out}");
+    assert!(out.contains("basic_agree 3/3\n") && out.contains("1 point: 1 of 1"), "{out}");
     let out = grade(&[&flags[..], &["--min-loss", "4"]].concat());
     assert!(out.contains("4 points: 0 of 1"), "the test has only 3 points: {out}");
 }

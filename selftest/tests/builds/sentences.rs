@@ -97,7 +97,7 @@ fn grade_sh(arguments: &[&str], folder: &Path) -> (Option<i32>, String) {
 
 /// Grades the class, and returns all that the grader has decided. A second grading reads the logs.
 fn decisions(folder: &Path) -> Vec<String> {
-    let grade = "class 2A 2B 2C 2X --clock virtual --runs 2 --profile dev --out out";
+    let grade = "class 2A 2B 2C 2X --clock virtual --runs 2 --seed 1 --profile dev --out out";
     let (exit_code, table) = grade_sh(&Vec::from_iter(grade.split(' ')), folder);
     let out = folder.join("out");
     let scores = fs::read_to_string(out.join("scores.csv")).expect(&table);

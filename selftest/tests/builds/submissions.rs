@@ -14,7 +14,8 @@ fn runs(profile: &str) -> BTreeSet<String> {
     let _ = fs::remove_dir_all(&folder); // it may not exist
     fs::create_dir_all(&folder).expect("a folder");
     let script = r#"tar cf "$1/ann.tar" raft/src &&
-        ./grade.sh "$1/ann.tar" 2A 2B 2D 2X --clock virtual --runs 1 --out "$1/out" --profile "$2""#;
+        ./grade.sh "$1/ann.tar" 2A 2B 2D 2X --clock virtual --runs 1 --seed 1 \
+            --out "$1/out" --profile "$2""#;
     let mut shell = Command::new("sh");
     shell.args(["-c", script, "sh"]).arg(&folder).arg(profile).current_dir(root);
     let output = shell.output().expect("sh runs");
@@ -55,7 +56,7 @@ fn assert_grades(folder: &str, class: &[(&str, &str, &str, &[&str])]) {
     }
     let mut grade = Command::new(root.join("grade.sh"));
     grade.arg(folder.join("class")).arg("--out").arg(folder.join("out")).current_dir(&root);
-    grade.args(["2A", "--clock", "virtual", "--runs", "1", "--profile", "dev"]);
+    grade.args(["2A", "--clock", "virtual", "--runs", "1", "--seed", "1", "--profile", "dev"]);
     let output = grade.output().expect("grade.sh runs");
     let table = String::from_utf8_lossy(&output.stdout);
     let scores = fs::read_to_string(folder.join("out/scores.csv")).expect(&table);
