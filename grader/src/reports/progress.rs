@@ -28,7 +28,7 @@ pub(crate) struct Progress {
     told: BTreeSet<String>,
     bar: Option<ProgressBar>,
     next_line: Instant,
-    /// What follows the planned runs.
+    /// The name of the moment at which the planned runs are done.
     pub(crate) goal: &'static str,
 }
 

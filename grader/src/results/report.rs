@@ -84,7 +84,7 @@ pub(crate) struct Report {
     /// The percentages of the late policy.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) late_policy: Option<Vec<u32>>,
-    /// What was in doubt when the student was graded. A decision may have settled it since.
+    /// The doubt that arose when the student was graded. A decision may have settled it since.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) doubt: Option<Doubt>,
     /// A hash of the secret for the seeds. Only the log stores it.

@@ -82,7 +82,7 @@ pub(crate) fn default_parallel_runs() -> PerClock<usize> {
 }
 
 impl Plan {
-    /// What decides the secret seeds of each test for the submission `name`.
+    /// The keys for the secret seeds of each test for the submission `name`.
     pub(crate) fn seed_keys(&self, name: &str, sources: Option<&Sources>) -> SeedKeys {
         let (Seeds::Secret(_, SeedSource::Code), Some(sources)) = (&self.seeds, sources) else {
             return self.tests.iter().map(|test| (test.clone(), name.to_owned())).collect();

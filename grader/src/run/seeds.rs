@@ -18,7 +18,7 @@ pub(crate) enum Seeds {
     Secret(Vec<u8>, SeedSource),
 }
 
-/// What decides the seeds of a submission, together with the secret.
+/// The input from which a submission's seeds are derived, together with the secret.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub(crate) enum SeedSource {

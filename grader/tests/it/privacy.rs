@@ -1,4 +1,4 @@
-//! What only the instructor may know stays out of students' files and out of Git.
+//! The instructor's private data stays out of students' files and out of Git.
 
 use std::process::Command;
 

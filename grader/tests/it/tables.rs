@@ -1,4 +1,4 @@
-//! Which tables the grader reads, and how large they may be.
+//! The grader reads only the tables that are meant for it, up to its limits.
 
 use crate::canvas_class::{ALL, Class, FLAGS, LAB, assert_says, export, upload};
 

@@ -64,8 +64,9 @@ impl Membership {
         self.members.lock().revision()
     }
 
-    /// Confirms that server `caller`, which knows the members `theirs`, is of this cluster. If its
-    /// folder is unknown, this server calls back its address in `--peers`, and that folder must answer.
+    /// Confirms that server `caller`, which knows the members `theirs`, belongs to this cluster.
+    /// If its folder is unknown, this server calls back its address in `--peers`, and that folder must
+    /// answer.
     pub(super) fn confirm(&self, caller: u8, theirs: &Members) -> Result<(), Stranger> {
         let me = self.me;
         let ours = self.members();

@@ -162,7 +162,7 @@ impl Folder<'_> {
 
     /// Stops a regrade with the next deadline's download, which often has the same file name.
     fn check_download(&self, parts: &[String]) -> Result<(), GradeError> {
-        // Of one or two students, all may well have uploaded again.
+        // In a class of one or two, everybody may well have uploaded again.
         if self.graded().count() < 3 || !self.has_other_uploads() {
             return Ok(());
         }

@@ -22,7 +22,7 @@ const KEPT: &str = ".before-update";
 /// How many edited files an error names. Without a record, all files of a hand-out may be among them.
 const NAMED_MAX: usize = 50;
 
-/// What an update does about the edited files that it must replace or remove.
+/// How an update treats the edited files that it must replace or remove.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Edits {
     Stop,

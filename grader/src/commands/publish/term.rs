@@ -136,7 +136,7 @@ impl Draft<'_> {
         Ok(totals)
     }
 
-    /// What the instructor must decide before a deadline's points can go into its column. The
+    /// The decision that is missing before a deadline's points can go into its column. The
     /// term's `--no-scale` decides it for all deadlines.
     fn misfit(&self, assignment: &Assignment<'_>) -> Option<Todo> {
         let Deadline { name, shares, .. } = assignment.deadlines[0];

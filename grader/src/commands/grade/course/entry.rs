@@ -26,7 +26,7 @@ pub(crate) struct Entry {
     pub(crate) replaces: Vec<String>,
 }
 
-/// What the roster can say about an upload's days late.
+/// The roster's statement about an upload's days late.
 #[derive(Clone, Debug, Default)]
 pub(super) enum Statement {
     /// There is no roster, as in a self-check.
