@@ -5,12 +5,13 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use lab_messages::{GroupIndex, Members, Party, Transit, sender};
-use labapi::{Persister, SaveChange, SaveObserver};
+use labapi::{Persister, SaveChange, SaveObserver, State};
 use labrpc_host::{Cause, Stage};
 use labrt_host::oneshot::oneshot;
 use labrt_host::{Machine, Operation, Place, now};
 use parking_lot::Mutex;
 
+use crate::claims::LeaderClaims;
 use crate::observations::{Observations, Occasion, ServerIncarnation, ShownState, SnapshotSource};
 use crate::{Act, Breach, Check, Severity, Violation};
 
@@ -28,6 +29,7 @@ struct Shared {
 struct WatchedCluster {
     group: GroupIndex,
     observations: Observations,
+    claims: LeaderClaims,
     /// The server that runs on each machine, by the number of the machine.
     machines: Vec<Option<ServerIncarnation>>,
     /// The servers that [`Checkers::crash_at_new_snapshot`] will crash, with their machines.
@@ -62,6 +64,7 @@ impl Checkers {
         let cluster = Mutex::new(WatchedCluster {
             group: members.group,
             observations: Observations::new(servers, snapshots),
+            claims: LeaderClaims::default(),
             machines: Vec::new(),
             crash_at_snapshot: BTreeMap::new(),
             handed_in: vec![false; servers],
@@ -177,6 +180,19 @@ impl Checkers {
     /// The current incarnation of `server`, and the lowest term that it may return now.
     pub fn ask(&self, server: usize) -> (ServerIncarnation, u64) {
         self.look_up(|it| (it.present(server), it.servers[server].terms.returned_min(now())))
+    }
+
+    /// Checks the state that `who` has returned. `term_min` comes from [`Checkers::ask`].
+    pub fn state_returned(&self, who: ServerIncarnation, state: State, term_min: u64) {
+        self.judge(who.server, |known| known.state_returned(who, state, term_min));
+        let mut cluster = self.shared.cluster.lock();
+        if state.is_leader
+            && !cluster.is_closed
+            && let Err(violation) = cluster.claims.check(who.server, state.term, now())
+        {
+            drop(cluster);
+            (self.shared.report)(violation);
+        }
     }
 
     /// Records that the service of `server` is about to give a snapshot to its Raft.

@@ -3,6 +3,7 @@
 use lab_messages::EntryId;
 
 use crate::breach::{Rule, breaches, r};
+use crate::claims::TOLD;
 use crate::observations::{Binding, LateReply, Leader, Observations, OpenCall, ServerIncarnation};
 use crate::{Breach, Check, Moment, Violation, before_crash, seconds, servers};
 
@@ -38,6 +39,10 @@ pub(crate) const RULES: &[Rule] = &[
 breaches! {
     TWO_LEADERS: Harm, suggests ["E5", "E7", "L5", "P1"], follows Actor,
         "two servers act as the leader of one term";
+    CLAIMS_OTHER_TERM: Harm, proves ["E7", "L5", "E3"], follows Actor,
+        "a server claims to lead a term that another server leads",
+        hint "claim to lead only while the role is leader; read role and term in one critical \
+              section, and step down in the one that raises the term";
     NO_LEADER: Limit, fits ["E2", "E1", "E3", "E4", "E9", "S1", "S3"], follows Election,
         "no leader is elected", family NO_LEADER;
     NOBODY_STANDS: Limit, suggests ["E9", "S1", "E1", "E2"], follows Election,
@@ -312,6 +317,19 @@ impl Observations {
         }
         self.elections.last_leader = Some((term, who));
         Ok(())
+    }
+
+    /// Like `check_leader`, when `who` tells its service that it leads `term`. Peers may ignore the
+    /// requests of a second leader, but its service believes it, so that is harm.
+    pub(crate) fn check_claim(&mut self, term: u64, who: ServerIncarnation) -> Check {
+        let has_rival = self.elections.leader(term).is_some_and(|leader| leader != who.server);
+        self.check_leader(term, who, TOLD).map_err(|violation| {
+            if has_rival && violation.breach == Breach::LEADS_OTHER_TERM {
+                violation.seen_as(Breach::CLAIMS_OTHER_TERM)
+            } else {
+                violation
+            }
+        })
     }
 
     /// Checks E7: a majority must have voted for the leader `server` of `term`.

@@ -27,6 +27,7 @@ mod breach;
 mod c_commit;
 mod c_wrong_commit;
 mod checkers;
+mod claims;
 pub mod d_distributed_lock;
 mod e_elections;
 mod e_no_winner;

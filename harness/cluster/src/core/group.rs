@@ -290,7 +290,7 @@ impl<K: GroupKind> Group<K> {
     /// the lowest term that this state may have.
     pub(crate) fn state_returned(&self, (who, term_min): (ServerIncarnation, u64), state: State) {
         self.emit(who.server, || ServerEvent::Tells(state));
-        self.checkers().judge(who.server, |known| known.state_returned(who, state, term_min));
+        self.checkers().state_returned(who, state, term_min);
     }
 
     /// Fails the test if a call to one of the servers has hung.

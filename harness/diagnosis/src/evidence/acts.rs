@@ -28,7 +28,8 @@ impl<'a> FailedRun<'a> {
         let trigger = self.trigger(server, action);
         let term = action.and_then(|action| self.term_of(action));
         let is_about_term =
-            [Breach::LEADS_OTHER_TERM, Breach::TWO_LEADERS].contains(&violation.breach);
+            [Breach::LEADS_OTHER_TERM, Breach::CLAIMS_OTHER_TERM, Breach::TWO_LEADERS]
+                .contains(&violation.breach);
         let earlier = match term {
             Some(term) if is_about_term => self.first_message_of_term(server, term),
             _ => None,

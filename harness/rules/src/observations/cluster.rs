@@ -182,11 +182,7 @@ impl Observations {
         self.servers[who.server].shown.tell(state);
         self.check_aside(self.check_term(who.server, state.term, known, "what it told the test"));
         self.servers[who.server].terms.tell(state.term, self.at);
-        let check = if state.is_leader {
-            self.check_leader(state.term, who, "it told the test")
-        } else {
-            Ok(())
-        };
+        let check = if state.is_leader { self.check_claim(state.term, who) } else { Ok(()) };
         self.with_side_finding(check)
     }
 

@@ -195,6 +195,18 @@ fn two_leaders_of_one_term_are_named() {
 }
 
 #[test]
+fn a_claim_to_lead_the_term_of_another_leader_is_harm() {
+    let mut h = History::of(3);
+    h.elect(0, 1, (0, 0), &[1]);
+    h.append(0, 1, (0, 0), &[], 0);
+    h.tell(0, 1, true);
+    h.tell(2, 1, false);
+    h.is_accepted();
+    h.tell(2, 1, true);
+    assert!(h.breaks(Breach::CLAIMS_OTHER_TERM).breach.is_harm(), "a service believes it");
+}
+
+#[test]
 fn heartbeats_that_leave_after_a_later_candidacy_are_accepted() {
     let mut h = History::of(3);
     h.elect(0, 1, (0, 0), &[1]);
