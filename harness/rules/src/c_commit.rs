@@ -74,6 +74,10 @@ breaches! {
         "a server applies a command that its `start` has refused";
     REFUSED_BUT_COMMITTED: Harm, suggests ["C7"], follows Actor,
         "a command takes effect although `start` has refused it";
+    APPLIED_UNACCEPTED: Harm, fits ["C7", "C3", "P2", "N1"], follows Actor,
+        "a server applies a command that no `start` has accepted";
+    APPLIED_AT_OTHER_INDEX: Harm, fits ["C7", "C3", "A2", "A3", "N1", "L3"], follows Actor,
+        "a server applies a command at another index than `start` has returned";
     START_MISPLACED: Hazard of ["C7", "L3"], suggests ["C7", "L3"], follows Actor,
         "a leader sends another command than `start` promised for that index";
     NOT_APPLIED_IN_SILENCE: Limit, suggests ["C4", "S2", "N8", "A5"], follows Entry,

@@ -46,6 +46,7 @@ mod minor;
 mod n_snapshots;
 mod observations;
 mod p_persistence;
+mod proposals;
 mod q_stable_leader;
 mod quorum;
 pub mod r_replies;
@@ -71,6 +72,7 @@ pub(crate) use observations::{KnownState, LateReply};
 pub use observations::{
     Observations, Occasion, ServerIncarnation, ShownState, Situation, SnapshotSource,
 };
+pub use proposals::Proposals;
 pub use quorum::Quorum;
 pub use role::Role;
 pub use standstill::Standstill;

@@ -2,7 +2,7 @@
 
 use lab_messages::{EntryId, INDEX_LIMIT};
 use lab_rules::applied::Command;
-use lab_rules::{Act, Breach, Observations, shown};
+use lab_rules::{Act, Breach, Check, Observations, shown};
 use labapi::{Started, State};
 use rand::RngExt;
 use rand::distr::Alphanumeric;
@@ -18,7 +18,10 @@ impl Cluster {
         let incarnation = self.incarnation(server)?;
         self.checkers().judge(server, |known| known.starting(server, command));
         let asked = self.checkers().ask(server);
+        let proposals = &self.shared.kind.proposals;
+        proposals.lock().begin(command);
         let answer = incarnation.ask("start", move |raft| raft.start(bytes))?;
+        proposals.lock().end(command, answer.as_ref().ok().map(|started| started.index));
         let Ok(started) = answer else {
             self.checkers().judge(server, |known| known.start_refused(server, command));
             return None;
@@ -42,6 +45,16 @@ impl Cluster {
         let place = EntryId { index, term };
         self.checkers().judge(server, |known| known.check_place(server, place, command));
         Some(started)
+    }
+
+    /// Checks that `start` has accepted a `command` that `server` applies. Scripted leaders make
+    /// up commands of their own.
+    pub(super) fn check_proposed(&self, server: usize, index: u64, command: &[u8]) -> Check {
+        if self.referee().note(|notes| notes.is_scripted) {
+            return Ok(());
+        }
+        let check = self.shared.kind.proposals.lock().check_applied(server, index, command);
+        check.map_err(|violation| violation.at_index(index).by(Act::Now(server)))
     }
 
     /// Gives `count` random commands to `server`, and does not wait for them.

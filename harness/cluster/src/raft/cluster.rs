@@ -9,7 +9,9 @@ use lab_messages::INDEX_LIMIT;
 use lab_record::evidence::Standing;
 use lab_rules::applied::AppliedLog;
 use lab_rules::voters::ServerSet;
-use lab_rules::{Act, Breach, Check, ServerIncarnation, SnapshotSource, Violation, shown};
+use lab_rules::{
+    Act, Breach, Check, Proposals, ServerIncarnation, SnapshotSource, Violation, shown,
+};
 use labapi::{ApplyMsg, Raft, State};
 use labrpc_host::Delay;
 use labrt::thread;
@@ -43,6 +45,7 @@ pub struct Rafts {
     /// The highest index up to which a service has made a snapshot.
     pub(crate) snapshot_max: AtomicU64,
     applied: AppliedLog,
+    pub(super) proposals: Mutex<Proposals>,
     /// For each server, the time until which its service pauses after the next apply message.
     busy_until: Mutex<Vec<Duration>>,
     lag: Mutex<ServiceLag>,
@@ -146,6 +149,7 @@ impl Cluster {
             initial_voters: initial_voters.clone(),
             snapshot_max: AtomicU64::new(0),
             applied: AppliedLog::new(servers),
+            proposals: Mutex::default(),
             busy_until: Mutex::new(vec![Duration::ZERO; servers]),
             lag: Mutex::default(),
         };
@@ -340,6 +344,8 @@ impl Applier {
                     index,
                     AskedFor::Entry { has_command: !command.is_empty() },
                 )?;
+                let is_new = cluster.applied().max_index() < index;
+                let proposed = is_new.then(|| cluster.check_proposed(server, index, &command));
                 let recorded = cluster.applied().record(*who, index, command);
                 recorded.map_err(|violation| {
                     let last = cluster.applied().last_applied_in(*who).unwrap_or_default();
@@ -348,6 +354,8 @@ impl Applier {
                         .checkers()
                         .look_up(|it| it.why_out_of_order(violation, *who, last, index, is_first))
                 })?;
+                // A gap in the order explains a wrong command better, so it is reported first.
+                proposed.transpose()?;
                 let is_due = |snapshots: &Interval| {
                     (index + 1).is_multiple_of(snapshots.entries)
                         && snapshots.only.is_none_or(|only| only == server)
