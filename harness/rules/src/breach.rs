@@ -111,6 +111,8 @@ pub enum Trail {
     Change,
     /// The gets and puts of a distributed lock.
     Lock,
+    /// The line at which a call of the test waits.
+    StuckCall,
     /// No trail: no line of the submission has led to the violation.
     Nothing,
 }

@@ -35,6 +35,10 @@ breaches! {
         "another election begins although only one peer does not answer";
     SILENT_AFTER_ABSENCE: Limit + own_limit, suggests ["S3", "R3", "E9"], follows Actor,
         "a leader stops sending to a peer whose call has no reply";
+    CONSTRUCTOR_HANGS: Limit, suggests ["L4"], follows StuckCall,
+        "a constructor does not return",
+        hint "no other server may be reachable until the constructor has returned, so move this \
+              wait into a thread";
     THREADS_LEFT: Limit + own_limit, proves ["S5"], follows Actor,
         "threads live on after `kill`";
     LEADS_AFTER_KILL: Letter, proves ["S5"], follows Actor,

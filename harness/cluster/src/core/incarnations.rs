@@ -62,8 +62,7 @@ impl<K: GroupKind> Group<K> {
         let persister =
             Arc::new(self.checkers().begin_incarnation(server, &machine, saved, on_change));
         let given = persister.clone();
-        let made = machine.call("make", move || keep(make(peers, given)));
-        let (made, services) = made.expect("a machine that was just made has not crashed");
+        let (made, services) = self.construct(&machine, move || keep(make(peers, given)));
         // From now on, others can reach the server.
         network.add_server(self.name(server), Server::new(&machine, services));
         let referee = self.referee.clone();

@@ -146,12 +146,17 @@ impl Lab {
             self.referee.fail(call);
         }
         if let Some(operation) = self.hanging_operation() {
+            // The scenario cannot end its faults while it waits for a constructor.
+            if let Some(constructor) = self.hanging_constructor(HANGS / 4) {
+                self.referee.fail(constructor);
+            }
             self.fail_for_wait(operation);
         }
     }
 
     fn hanging_call(&self) -> Option<Violation> {
-        self.groups().iter().find_map(|group| group.hanging_call())
+        let call = self.groups().iter().find_map(|group| group.hanging_call());
+        call.or_else(|| self.hanging_constructor(HANGS))
     }
 
     fn hanging_operation(&self) -> Option<Violation> {

@@ -3,6 +3,7 @@
 //! Start at `lab`, which makes each `group`. The groups share a `world`, and report to its `referee`.
 
 mod attempts;
+mod constructors;
 pub(crate) mod dimension;
 mod draw;
 pub(crate) mod events;

@@ -1,6 +1,7 @@
 //! The things that all groups of a run share: the network, the clients with their history, the
 //! clock and the random numbers.
 
+use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::sync::atomic::Ordering::Relaxed;
 use std::sync::atomic::{AtomicU64, AtomicUsize};
@@ -33,6 +34,8 @@ pub struct World {
     pub(crate) client_count: AtomicUsize,
     /// The number of calls of [`World::sleep_ms`].
     pub(crate) pause_count: AtomicU64,
+    /// The constructors that are running, by the ID of their machine: its name, and their start.
+    pub(super) constructors: Mutex<BTreeMap<u32, (String, Duration)>>,
     serves_after_kill: bool,
     lacks: &'static [Capability],
     network: Network,
@@ -74,6 +77,7 @@ impl World {
             history: Mutex::default(),
             client_count: AtomicUsize::new(0),
             pause_count: AtomicU64::new(0),
+            constructors: Mutex::default(),
             serves_after_kill: submission.serves_after_kill,
             lacks: submission.lacks,
             network,

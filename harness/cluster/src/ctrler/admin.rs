@@ -42,7 +42,7 @@ impl CtrlerCluster {
         let mut ends: Vec<ClientEnd> = self.all().map(end).collect();
         self.with_random(|random| ends.shuffle(random));
         let make_clerk = self.shared.kind.submission.make_clerk;
-        let clerk = machine.call("make", move || make_clerk(ends));
+        let clerk = Some(self.construct(&machine, move || make_clerk(ends)));
         self.connect_admin(number, &self.everyone());
         Admin { number, limit: REQUEST_LIMIT, machine, clerk, cluster: self.clone(), join_count: 0 }
     }

@@ -95,8 +95,7 @@ impl KvCluster {
         let mut ends: Vec<ClientEnd> = self.all().map(end).collect();
         self.with_random(|random| ends.shuffle(random));
         let make_clerk = self.shared.kind.submission.make_clerk;
-        let clerk = machine.call("make", move || make_clerk(ends));
-        let clerk = clerk.expect("nobody crashes a client");
+        let clerk = self.construct(&machine, move || make_clerk(ends));
         self.connect_client(number, to);
         Client::new(self.shared.world.clone(), number, machine, Clerk::Kv(clerk))
     }

@@ -39,9 +39,8 @@ impl ShardedCluster {
         let wiring = self.wiring.clone();
         let network = self.network().clone();
         let make_clerk = self.submission.make_clerk;
-        let clerk = machine.call("make", move || make_clerk(wiring.handles(&network)));
-        let clerk =
-            Clerk::Sharded(clerk.expect("nobody crashes a client"), self.shard_notes.clone());
+        let clerk = self.construct(&machine, move || make_clerk(wiring.handles(&network)));
+        let clerk = Clerk::Sharded(clerk, self.shard_notes.clone());
         Client::new(self.world.clone(), number, machine, clerk)
     }
 

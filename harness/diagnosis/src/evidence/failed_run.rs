@@ -175,6 +175,7 @@ impl<'a> FailedRun<'a> {
             Trail::Read => self.explain_read(group, actor, breach),
             Trail::Change => self.follow_change(violation),
             Trail::Lock => self.follow_lock(violation),
+            Trail::StuckCall => self.explain_stuck_call(),
             Trail::Nothing => return,
         }
         if breach.is_safety() {

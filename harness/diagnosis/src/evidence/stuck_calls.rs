@@ -22,10 +22,11 @@ impl<'a> FailedRun<'a> {
             let wait = report.waits.as_ref()?;
             let thread = self.trace.threads.all.get(&report.number)?;
             let server = self.trace.party_on(thread.machine?)?;
-            let is_stuck_call = thread.is_of_test
-                && matches!(server, Party::Server(_))
+            let is_stuck_method = matches!(server, Party::Server(_))
                 && !LASTING.contains(&report.name.as_str())
                 && wait.since + STUCK < self.at;
+            // The scenario waits for each constructor, even for one that retries in a loop.
+            let is_stuck_call = thread.is_of_test && (is_stuck_method || report.name == "make");
             is_stuck_call.then_some((server, report, wait, line_of(wait.place)?))
         });
         let Some((server, call, wait, line)) = calls.min_by_key(|(.., wait, _)| wait.since) else {
