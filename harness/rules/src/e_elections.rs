@@ -47,6 +47,8 @@ breaches! {
         "no leader is elected", family NO_LEADER;
     NOBODY_STANDS: Limit, suggests ["E9", "S1", "E1", "E2"], follows Election,
         "no leader is elected: nobody asks for votes in time", family NO_LEADER;
+    ONLY_CANDIDATE_SILENT: Limit, suggests ["E1", "E2", "S1"], follows Election,
+        "no leader is elected: the only server that can win asks for no votes", family NO_LEADER;
     VOTES_SPLIT: Limit, suggests ["E4", "E9", "E2"], follows Election,
         "no leader is elected: the votes are split again and again", family NO_LEADER;
     VOTES_KEPT: Limit, suggests ["E3", "E6", "E5"], follows Election,
@@ -125,6 +127,10 @@ breaches! {
     NEVER_STANDS_AGAIN: Limit + own_limit, suggests ["E1", "E2", "S1"], follows Election,
         "a former leader does not ask for votes again",
         hint "the election timer must run again when a leader steps down";
+    TIMER_STOPPED: Limit + own_limit, suggests ["E1", "E2", "S1"], follows Election,
+        "a server that hears from nobody sends no request",
+        hint "the election timer must run in every role but leader: look for a path that ends \
+              its thread, or does not arm it again";
     TIMEOUTS_NOT_RANDOM: Limit + own_limit, suggests ["E4", "S1"], follows Actor,
         "a server waits almost equally long before each election";
     LEADER_NOT_FOLLOWED: Limit + own_limit, suggests ["E11", "E1"], follows Candidacy,

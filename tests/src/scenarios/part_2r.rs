@@ -116,7 +116,21 @@ fn run(lab: &Lab, servers: usize, snapshots: Option<Interval>) {
     if 3 <= servers && random.random_bool(0.2) {
         agree_without_minority(&cluster, random);
     }
+    if cluster.begin_step().is_none() {
+        check_each_works(&cluster, random);
+    }
     escalate(&cluster);
+}
+
+fn check_each_works(cluster: &Cluster, random: &mut Random) {
+    cluster.describe_step("all faults have ended; then all servers are cut off from each other");
+    cluster.network().set_long_delays(false);
+    cluster.check_timers_run();
+    // The elections cost more, so only some trials have them. They turn a stopped timer into harm.
+    let is_due = random.random_bool(0.25) || cluster.referee().has_seen(Breach::TIMER_STOPPED);
+    if is_due && cluster.all().all(|server| cluster.is_up(server)) {
+        cluster.check_each_leads();
+    }
 }
 
 fn heal_and_agree(cluster: &Cluster, nemesis: &mut Nemesis<Rafts>, snapshots: Option<Interval>) {

@@ -6,6 +6,8 @@
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 
+use lab_harness::rules::Occasion;
+
 use super::part_2x_votes::ask_at_once;
 use super::*;
 
@@ -142,7 +144,7 @@ pub(crate) fn stalled_deliveries(lab: &Lab) {
 }
 
 /// Goal: five servers agree and lose no entry, while their threads are stalled between critical
-/// sections, requests arrive twice, and leaders change.
+/// sections, requests arrive twice, and leaders change. Afterwards each server still works.
 pub(crate) fn stalled_threads(lab: &Lab) {
     const SERVERS: usize = 5;
     const ROUNDS: usize = 40;
@@ -151,10 +153,7 @@ pub(crate) fn stalled_threads(lab: &Lab) {
     cluster.network().set_duplicates(Some(Duplicates { per_mille: 500, delay: soon }));
     cluster.suspect("L5");
     for _ in 0..ROUNDS {
-        // The stalls are as long as the delay of a message, the time between messages, or an
-        // election.
-        let longest = Duration::from_millis([10, 100, 600][cluster.random(0..3)]);
-        cluster.stall_all(Some(Stalls { one_in: cluster.random(2..=8), longest }));
+        stall_at_random(&cluster);
         if cluster.chance(400) {
             cluster.all().for_each(|server| cluster.connect(server));
         }
@@ -173,6 +172,39 @@ pub(crate) fn stalled_threads(lab: &Lab) {
     cluster.network().set_duplicates(None);
     cluster.all().for_each(|server| cluster.connect(server));
     cluster.agree(SERVERS);
+
+    cluster.network().set_long_delays(false);
+    if clock() == Some(Clock::Virtual) {
+        interrupt_elections(&cluster);
+    }
+    cluster.check_each_leads();
+}
+
+/// The stalls are as long as the delay of a message, the time between messages, or an election.
+fn stall_at_random(cluster: &Cluster) {
+    let longest = Duration::from_millis([10, 100, 600][cluster.random(0..3)]);
+    cluster.stall_all(Some(Stalls { one_in: cluster.random(2..=8), longest }));
+}
+
+/// Lets a server with a later term and an older log disturb the leader, while threads are stalled.
+/// The next leader could restart a timer that has stopped then, so each round ends before it wins.
+fn interrupt_elections(cluster: &Cluster) {
+    const ROUNDS: usize = 20;
+    for _ in 0..ROUNDS {
+        let rival = cluster.random(cluster.all());
+        cluster.connect_only(&cluster.all_but(rival));
+        cluster.agree(cluster.len() - 1);
+        stall_at_random(cluster);
+        cluster.sleep_ms(cluster.random(0..=1000));
+        // Otherwise the leader would usually learn the rival's term from a reply.
+        let deaf = cluster.hold(move |it| it.is_request() && it.called() == Some(rival));
+        cluster.connect(rival);
+        cluster.wait_for_occasion(Occasion::Candidacy, Some(rival), Duration::from_secs(2));
+        cluster.sleep_ms(cluster.random(5..=300));
+        discard(deaf);
+        cluster.stall_all(None);
+        cluster.check_timers_run();
+    }
 }
 
 /// Asks the subject to vote for `other` in its current term, again and again until `over` is

@@ -113,6 +113,24 @@ fn run(lab: &Lab, snapshot_above: Option<usize>) {
         let running: Vec<_> = cluster.all().filter(|it| cluster.is_running(*it)).collect();
         check_service_logs(&cluster, &running, above, AFTER_HEALING);
     }
+    let is_complete = cluster.all().all(|server| cluster.is_running(server));
+    if !restarts && is_complete && random.random_bool(0.5) && cluster.begin_step().is_none() {
+        cluster.describe_step("all faults have ended; then each server must show that it works");
+        serve_in_turn(&cluster, workload.keys());
+    }
+}
+
+/// Each server must lead, and answer a new client from its own copy of the `keys`.
+fn serve_in_turn(cluster: &KvCluster, keys: &[&'static str]) {
+    cluster.lead_in_turn(|majority| {
+        let keys = keys.to_vec();
+        let work = move |client: &mut Client| {
+            client.put("turn", &marker(client.number as u32, 0));
+            keys.iter().for_each(|key| drop(client.get(key)));
+        };
+        Background::start(cluster.client(majority), "a put and some reads", work)
+            .check_ends(AFTER_HEALING);
+    });
 }
 
 /// The leader is cut off for a long time, while the clients reach all servers.

@@ -151,7 +151,8 @@ fn run(lab: &Lab, snapshot_above: Option<usize>) {
     stop.set();
     clients.iter().for_each(|client| client.check_ends(AFTER_HEALING));
 
-    if random.random_bool(0.5) && cluster.begin_step().is_none() {
+    let restarts = random.random_bool(0.5);
+    if restarts && cluster.begin_step().is_none() {
         cluster.describe_step("all faults have ended; then all servers restart");
         cluster.restart_all();
     }
@@ -164,6 +165,27 @@ fn run(lab: &Lab, snapshot_above: Option<usize>) {
         read_keys(&cluster, &workload);
         snapshot_above.into_iter().for_each(|above| check_logs(&cluster, above));
     }
+    let id = A + random.random_range(0..groups) as GroupId;
+    if !restarts && random.random_bool(0.5) && cluster.begin_step().is_none() {
+        let step = format!("all faults have ended; then each server of group {id} must lead");
+        cluster.describe_step(&step);
+        move_in_turn(&cluster, id, next(id));
+    }
+}
+
+/// Each server of group `id` must lead, and give a shard to the group `other` and get it back.
+fn move_in_turn(cluster: &ShardedCluster, id: GroupId, other: GroupId) {
+    const SHARD: usize = 4;
+    let group = cluster.group(id);
+    group.lead_in_turn(|majority| {
+        let minority = Vec::from_iter(group.all().filter(|it| !majority.contains(it)));
+        cluster.hide(id, &minority);
+        for owner in [other, id] {
+            cluster.move_shard(SHARD, owner);
+            cluster.start_append(cluster.client(), KEYS[SHARD]).check_ends(AFTER_HEALING);
+        }
+        cluster.mend_links();
+    });
 }
 
 /// Checks that the logs become small. Call it after a new configuration, which gives each leader an

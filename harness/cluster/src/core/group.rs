@@ -2,7 +2,7 @@
 //! reports their violations. An *incarnation* is a server from one start to its next crash.
 
 use std::ops::{Deref, Range};
-use std::sync::Arc;
+use std::sync::{Arc, OnceLock};
 
 use lab_messages::{GroupIndex, Members, TERM_LIMIT};
 use lab_rules::{
@@ -16,6 +16,7 @@ use labrt_host::{Machine, Stalls, now};
 use parking_lot::Mutex;
 
 use super::events::ServerEvent;
+use super::every_server::Senders;
 use super::referee::ServerStatus;
 use super::server::{Incarnation, is_of_harness};
 use super::world::World;
@@ -77,6 +78,8 @@ pub(crate) struct Shared<K: GroupKind> {
     pub(crate) members: Arc<Members>,
     checkers: Checkers,
     pub(crate) slots: Mutex<Vec<Slot<K::Server>>>,
+    /// Only the checks in `every_server` need it.
+    pub(super) senders: OnceLock<Senders>,
 }
 
 pub(crate) struct Slot<S: ?Sized> {
@@ -111,7 +114,8 @@ impl<K: GroupKind> Group<K> {
             at_start: None,
         };
         let slots = Mutex::new((0..members.len()).map(slot).collect());
-        Self { shared: Arc::new(Shared { kind, world, members, checkers, slots }) }
+        let senders = OnceLock::new();
+        Self { shared: Arc::new(Shared { kind, world, members, checkers, slots, senders }) }
     }
 
     /// The identity of the group in its run.

@@ -7,6 +7,7 @@ mod constructors;
 pub(crate) mod dimension;
 mod draw;
 pub(crate) mod events;
+mod every_server;
 pub(crate) mod flag;
 pub(crate) mod group;
 mod incarnations;

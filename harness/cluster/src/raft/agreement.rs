@@ -121,6 +121,14 @@ impl Cluster {
         true
     }
 
+    /// Checks that each server can still win an election, replicate a command and apply it. All
+    /// servers must be up. They end connected.
+    pub fn check_each_leads(&self) {
+        self.lead_in_turn(|majority| {
+            self.agree_within(2 * AGREEMENT_LIMIT, majority.len());
+        });
+    }
+
     /// Calls [`Cluster::agree`] this number of times, and returns the last index.
     pub fn agree_times(&self, times: u64, expected: usize) -> u64 {
         (0..times).fold(0, |_, _| self.agree(expected))

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
+use std::sync::atomic::Ordering;
 use std::time::Duration;
 
 use labapi::GroupId;
@@ -76,6 +77,18 @@ impl ShardedCluster {
         }
     }
 
+    /// Cuts these servers of group `id` off from all other groups and all clients, also later ones,
+    /// until [`mend_links`](Self::mend_links). They look crashed, but keep their memory.
+    pub fn hide(&self, id: GroupId, servers: &[usize]) {
+        for other in self.groups().iter().filter(|other| other.gid() != id) {
+            self.cut_servers(id, servers, other.gid());
+        }
+        for client in 0..self.client_count.load(Ordering::Relaxed) {
+            self.cut_client(client, id, servers);
+        }
+        self.wiring.hidden.lock().push((id, servers.to_vec()));
+    }
+
     /// Loses the replies of group `id` to this client, until [`mend`](Self::mend). The group still
     /// handles the client's requests.
     pub fn lose_replies(&self, id: GroupId, client: usize) {
@@ -109,8 +122,14 @@ impl ShardedCluster {
     /// Heals all cut and delayed links, and ends all faults of the scripted controller.
     /// Partitions within groups stay.
     pub fn mend(&self) {
-        self.network().mend_all();
+        self.mend_links();
         self.wiring.script.lock().faults = ScriptFaults::default();
+    }
+
+    /// Like [`mend`](Self::mend), but the faults of the scripted controller stay.
+    pub fn mend_links(&self) {
+        self.network().mend_all();
+        self.wiring.hidden.lock().clear();
     }
 
     /// Holds back the messages between groups for which `is_held` is true.

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use labapi::{Config, Controller, CtrlerClerk, Directory};
+use labapi::{Config, Controller, CtrlerClerk, Directory, GroupId};
 use labrpc::ClientEnd;
 use labrpc_host::Network;
 use labrt_host::Machine;
@@ -19,6 +19,8 @@ use crate::submission::{Handles, MakeCtrlerClerk};
 pub(super) struct Wiring {
     server_names: Mutex<Vec<String>>,
     pub(super) script: Arc<Mutex<Script>>,
+    /// The servers that a new client does not reach, by their group.
+    pub(super) hidden: Mutex<Vec<(GroupId, Vec<usize>)>>,
     /// The submission's own controller, if it replaces the script.
     pub(super) ctrler: Option<OwnCtrler>,
     observer: Option<Arc<dyn Observer>>,
@@ -35,7 +37,13 @@ impl Wiring {
             server_names: ctrler.shared.members.names.clone(),
             make_clerk: ctrler.shared.kind.submission.make_clerk,
         });
-        Self { server_names: Mutex::default(), script: Arc::default(), ctrler, observer }
+        Self {
+            server_names: Mutex::default(),
+            script: Arc::default(),
+            hidden: Mutex::default(),
+            ctrler,
+            observer,
+        }
     }
 
     pub(super) fn add_servers(&self, names: &[String]) {

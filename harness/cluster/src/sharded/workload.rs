@@ -40,6 +40,9 @@ impl ShardedCluster {
         let network = self.network().clone();
         let make_clerk = self.submission.make_clerk;
         let clerk = self.construct(&machine, move || make_clerk(wiring.handles(&network)));
+        for (id, servers) in self.wiring.hidden.lock().clone() {
+            self.cut_client(number, id, &servers);
+        }
         let clerk = Clerk::Sharded(clerk, self.shard_notes.clone());
         Client::new(self.world.clone(), number, machine, clerk)
     }
