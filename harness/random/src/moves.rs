@@ -110,6 +110,11 @@ impl MoveStep {
         steps
     }
 
+    /// Whether the step cuts servers off from the controller.
+    pub fn cuts_off_controller(&self) -> bool {
+        self.kind == Kind::CutFromController
+    }
+
     /// Whether the step does nothing if the submission's own controller makes the configurations.
     pub fn needs_played_controller(&self) -> bool {
         CHANGES.contains(&self.kind) || matches!(self.kind, Kind::DelayController | Kind::PinClient)

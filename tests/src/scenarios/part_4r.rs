@@ -227,9 +227,21 @@ pub(crate) fn whole_system(lab: &Lab) {
     let mut of_groups = ShardNemesis::new(&cluster, numbers, workload.keys());
     let mut of_ctrler = Nemesis::new(&ctrler);
     cluster.sleep_ms(2000);
-    for (step, other) in steps.iter().zip(&plan.steps).take_while(|_| now() < FAULTS_END) {
-        of_groups.take(step);
-        of_ctrler.take(other, |_, _| {});
+    if lab.supports(Capability::ProgressInPartitions) {
+        for (step, other) in steps.iter().zip(&plan.steps).take_while(|_| now() < FAULTS_END) {
+            of_groups.take(step);
+            of_ctrler.take(other, |_, _| {});
+        }
+    } else {
+        // A constructor may wait for the controller, so that has no fault while servers restart.
+        steps.retain(|step| !step.cuts_off_controller());
+        for step in steps.iter().take_while(|_| now() < FAULTS_END * 2 / 3) {
+            of_groups.take(step);
+        }
+        of_groups.heal();
+        for step in plan.steps.iter().take_while(|_| now() < FAULTS_END) {
+            of_ctrler.take(step, |_, _| {});
+        }
     }
     of_groups.heal();
     of_ctrler.heal();

@@ -69,6 +69,13 @@ impl GroupKind for ShardKv {
     fn start(group: &ShardGroup, server: usize) {
         let &ShardKv { id, submission, snapshot_above, ref wiring } = &group.shared.kind;
         let wiring = wiring.clone();
+        // In MIT's tests, a constructor may wait for the controller.
+        let name = group.name(server);
+        if !group.supports(Capability::ProgressInPartitions)
+            && wiring.script.lock().faults.cut_off.remove(name)
+        {
+            group.describe_phase(&format!("the controller answers {name} again"));
+        }
         let network = group.network().clone();
         group.begin_incarnation(server, |_, _| {
             move |peers, persister| {
