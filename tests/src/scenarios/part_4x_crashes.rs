@@ -185,10 +185,15 @@ pub(crate) fn snapshot_replaces_shards(lab: &Lab) {
     let behind = (group.leader() + 1) % group.len();
     cluster.tell(format!("server {behind} of group {A} is cut off"));
     group.isolate(behind);
+    if !lab.supports(Capability::ProgressInPartitions) {
+        // MIT's clerk would leave the group at each refusal of this server, and never ask its peers.
+        cluster.hide(A, &[behind]);
+    }
     let before = cluster.config().shards;
     cluster.configure([B, B, B, B, B, A, A, A, A, A]);
     cluster.settle();
     cluster.round(&mut client);
+    cluster.mend_links();
 
     cluster.tell(format!("server {behind} of group {A} returns, and becomes the leader"));
     group.connect_all();
