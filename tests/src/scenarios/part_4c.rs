@@ -53,7 +53,8 @@ fn check_only_own_shards_saved(cluster: &ShardedCluster, client: &mut Client) {
     }
 }
 
-/// Goal: after its moves, each server saves only the shards of its group.
+/// Goal: after its moves, each server saves only the shards of its group, even if later
+/// configurations overtake the messages of a move.
 pub(crate) fn delete(lab: &Lab) {
     let (cluster, mut client) = begin_with_large_shards(lab);
     cluster.join(&[B]);
@@ -67,7 +68,25 @@ pub(crate) fn delete(lab: &Lab) {
     cluster.join(&[B]);
     cluster.join(&[C]);
     check_only_own_shards_saved(&cluster, &mut client);
+
+    // In the first move, a call still ends within a short timeout. In the second, a group that
+    // polls slowly still adopts a configuration between two messages.
+    move_slowly(&cluster, 0, B, Duration::from_millis(90));
+    move_slowly(&cluster, 5, C, Duration::from_millis(400));
+    check_only_own_shards_saved(&cluster, &mut client);
     large_keys().iter().for_each(|key| drop(client.get(key)));
+}
+
+/// Moves `shard` over links with this `latency`, while two further configurations move nothing. A
+/// source group that does not wait for the end of the move is in a later configuration by then.
+fn move_slowly(cluster: &ShardedCluster, shard: usize, receiver: GroupId, latency: Duration) {
+    cluster.slow_down_between(cluster.config().shards[shard], receiver, latency);
+    cluster.move_shard(shard, receiver);
+    for _ in 0..2 {
+        cluster.move_shard(shard, receiver);
+    }
+    thread::sleep(Duration::from_secs(1) + 6 * latency);
+    cluster.mend();
 }
 
 /// Goal: the same if the messages after a transfer are lost, and both groups restart.

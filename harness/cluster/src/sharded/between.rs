@@ -5,6 +5,7 @@ use std::sync::Arc;
 use std::sync::atomic::Ordering;
 use std::time::Duration;
 
+use lab_rules::seconds;
 use labapi::GroupId;
 use labrpc::MethodName;
 use labrpc_host::{Delay, Hold, Stage};
@@ -115,6 +116,16 @@ impl ShardedCluster {
                     group.name(other),
                     Delay::uniform(latency, latency),
                 );
+            }
+        }
+    }
+
+    /// Delays the messages between two groups by `latency`, until [`mend`](Self::mend).
+    pub fn slow_down_between(&self, one: GroupId, other: GroupId, latency: Duration) {
+        self.tell(format!("a message between groups {one} and {other} takes {}", seconds(latency)));
+        for source in &self.group(one).shared.members.names {
+            for destination in &self.group(other).shared.members.names {
+                self.set_latency(source, destination, Delay::uniform(latency, latency));
             }
         }
     }
