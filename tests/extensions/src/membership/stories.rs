@@ -5,12 +5,14 @@ use std::time::Duration;
 
 use lab_harness::Quorum;
 use lab_harness::cluster::{Cluster, discard};
+use lab_harness::messages::{Envelope, Kind};
 use lab_harness::rules::servers;
 use lab_harness::rules::voters::{ServerSet, can_commit_alone};
 use labrpc_host::Hold;
 use labrt_host::now;
 
 use super::probe::{ELECTION_TIME, check_no_quorum, check_quorum_commits};
+use super::sweep::Stopped;
 use super::targets::{Operator, Settled, settle_target};
 use crate::links::{Cuts, TWO_TIMEOUTS, heal};
 
@@ -87,6 +89,33 @@ pub(crate) fn undo_step(cluster: &Cluster, settled: &Settled, limit: Duration) {
     Cuts::all_but_links_of(cluster, leader);
     cluster.wait_until(TWO_TIMEOUTS, 100, || cluster.leader_now(&[leader]).is_some());
     Operator::new(cluster, &[leader], None).work_for(STEP_TIME);
+}
+
+/// Adds `spare` to the voters, and asks the leader to hand over to it. After `count` requests with
+/// entries, the next ones do not reach `spare`, so its log may lack its own promotion. Returns how
+/// many had passed.
+///
+/// No transfer has to succeed here, and a solution without part 5B declines it.
+pub(crate) fn transfer_to_newcomer(
+    cluster: &Cluster,
+    settled: &Settled,
+    spare: usize,
+    count: usize,
+) -> usize {
+    let leader = settled.tenure.leader;
+    let target = settled.with(spare);
+    let carries_log = move |it: &Envelope<'_>| {
+        it.is_request()
+            && it.called() == Some(spare)
+            && matches!(it.kind(), Some(Kind::AppendEntries | Kind::InstallSnapshot))
+    };
+    let stopped = Stopped::after(cluster, &target, count, carries_log);
+    // The other voters can commit the promotion without `spare`.
+    Operator::new(cluster, &[leader], Some(&target)).work_for(STEP_TIME / 2);
+    cluster.describe_phase(&format!("server {leader} is asked to hand over to server {spare}"));
+    cluster.transfer_leadership(leader, spare);
+    cluster.sleep_ms(1000);
+    stopped.resume()
 }
 
 /// With four voters, two leaders each make a change that the other does not hear of. Each adds one

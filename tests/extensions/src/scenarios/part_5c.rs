@@ -11,7 +11,9 @@ use super::*;
 use crate::membership::probe::{
     ELECTION_TIME, check_no_quorum, check_quorum_commits, probe, restart_all,
 };
-use crate::membership::stories::{add_absent_spare, fork_steps, isolate_with_target, undo_step};
+use crate::membership::stories::{
+    add_absent_spare, fork_steps, isolate_with_target, transfer_to_newcomer, undo_step,
+};
 use crate::membership::sweep::{Stopped, sweep};
 use crate::membership::targets::{Operator, Settled, settle_target};
 
@@ -136,7 +138,7 @@ pub(crate) fn undone_change(lab: &Lab) {
 
 /// Goal: a change survives a restart of all servers at any moment. If the leader crashes, the
 /// others keep committing, even if they need the vote of a learner that has not heard that it was
-/// added.
+/// added. A transfer to such a learner does no harm either.
 pub(crate) fn interrupted_change(lab: &Lab) {
     const SPARE: usize = 3;
     let cluster = &found(lab, 3, 4, None);
@@ -160,6 +162,11 @@ pub(crate) fn interrupted_change(lab: &Lab) {
         crash(cluster, leader);
         check_quorum_commits(cluster, &settled.followers(), None, AGREEMENT_LIMIT);
         heal(cluster);
+        reach(cluster, 0..4);
+        passed_count
+    });
+    sweep(cluster, 6, |count| {
+        let passed_count = transfer_to_newcomer(cluster, &reach(cluster, 0..3), SPARE, count);
         reach(cluster, 0..4);
         passed_count
     });

@@ -18,7 +18,8 @@ use super::part_5r_successions::run_succession;
 use super::*;
 use crate::membership::probe::{ELECTION_TIME, check_quorum_commits, probe};
 use crate::membership::stories::{
-    add_absent_spare, crash_all, describe_target, fork_steps, isolate_with_target, undo_step,
+    add_absent_spare, crash_all, describe_target, fork_steps, isolate_with_target,
+    transfer_to_newcomer, undo_step,
 };
 use crate::membership::sweep::Stopped;
 use crate::membership::targets::{Operator, Settled, outside_of, settle_target};
@@ -100,7 +101,7 @@ fn draw_world(lab: &Lab, random: &mut Random) -> RaftSubject {
 fn run_phase(world: &mut RaftSubject, settled: &Settled, random: &mut Random) {
     let cluster = &world.cluster().clone();
     let limit = world.patience();
-    match random.random_range(0..15) {
+    match random.random_range(0..17) {
         0..4 => interrupt_changes(cluster, random),
         4..6 => storm(world, random),
         _ if cluster.begin_step().is_some() => {}
@@ -119,7 +120,13 @@ fn run_phase(world: &mut RaftSubject, settled: &Settled, random: &mut Random) {
                 );
             }
         }
-        11.. => run_succession(cluster, settled, random),
+        11..15 => run_succession(cluster, settled, random),
+        15.. => match settled.spares(cluster).choose(random) {
+            Some(spare) => {
+                transfer_to_newcomer(cluster, settled, *spare, random.random_range(0..6));
+            }
+            None => interrupt_changes(cluster, random),
+        },
         _ => match settled.spares(cluster).choose(random) {
             Some(spare) => drop(add_absent_spare(cluster, settled, *spare, limit)),
             None => interrupt_changes(cluster, random),
