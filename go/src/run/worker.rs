@@ -85,7 +85,7 @@ fn work(spec: &Path) -> wasmtime::Result<ExitCode> {
         .with_ctrler::<Server, Client>()
         .with_shardkv::<Server, Client>();
     // MIT's tests disconnect a server before they kill it.
-    let submission = submission.without_calls_after_kill();
+    let submission = submission.without_calls_after_kill().requiring_maybe();
     sampler::start();
     let code = lab_tests::main(submission.lacking(spec.lacks().leak()));
     let appendix = Appendix { notes: program.notes.lock().clone(), samples: sampler::samples() };

@@ -103,6 +103,16 @@ fn a_retried_put_is_reported_as_refused() {
 }
 
 #[test]
+fn a_server_that_remembers_requests_fails_as_in_mits_tester() {
+    let repeated =
+        "case request.Version+1 == current && kv.records[request.Key].value == request.Value:
+        reply.Err = rpc.OK";
+    let accepted = "case request.Version == current:";
+    with_bug(accepted, &format!("{repeated}\n{accepted}"), "1A::lost_messages")
+        .says("no put ends as `ErrMaybe`, although replies are lost");
+}
+
+#[test]
 fn a_put_with_version_0_always_succeeds() {
     let write = "kv.records[request.Key] = ";
     let solution = Solution::of_lab_1().edit("== current:", "== current || request.Version == 0:");

@@ -44,6 +44,7 @@ pub struct Submission {
     pub(crate) ctrler: Option<CtrlerSubmission>,
     pub(crate) shardkv: Option<ShardKvSubmission>,
     pub(crate) serves_after_kill: bool,
+    pub(crate) owes_maybe: bool,
     pub(crate) lacks: &'static [Capability],
 }
 
@@ -129,6 +130,7 @@ impl Submission {
             ctrler: None,
             shardkv: None,
             serves_after_kill: true,
+            owes_maybe: false,
             lacks: &[],
         }
     }
@@ -188,6 +190,13 @@ impl Submission {
     #[doc(hidden)]
     pub fn without_calls_after_kill(self) -> Self {
         Self { serves_after_kill: false, ..self }
+    }
+
+    /// Declares that some put must end as `Maybe` if replies are lost, as in MIT's tests. This lab
+    /// itself also accepts a clerk that always knows the outcome.
+    #[doc(hidden)]
+    pub fn requiring_maybe(self) -> Self {
+        Self { owes_maybe: true, ..self }
     }
 
     /// Declares that the submission `lacks` these capabilities. Run only the tests that need none

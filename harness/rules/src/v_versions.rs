@@ -6,7 +6,7 @@ use labapi::PutOutcome;
 
 use crate::breach::{Rule, breaches, r};
 use crate::k_wrong_read::NO_ORDER;
-use crate::{Act, Breach, Check, Moment, Violation, seconds};
+use crate::{Act, Breach, Check, Moment, Violation, counted, seconds};
 
 #[rustfmt::skip]
 pub(crate) const RULES: &[Rule] = &[
@@ -39,6 +39,10 @@ breaches! {
         "a put ends as `Maybe`, although the clerk could know its outcome";
     CAUTIOUS_MAYBE: Letter + cost, proves ["V6"], follows Nothing,
         "a retried put ends as `Maybe`, although the server's answer was definite";
+    NEVER_MAYBE: Limit + own_limit, suggests ["V7", "V5"], follows Nothing,
+        "no put ends as `Maybe`, although replies are lost",
+        hint "MIT's tester requires this outcome: the server must not remember requests, so it \
+              refuses a repeated put, and the clerk cannot know why";
     VERSIONS_NOT_LINEARIZABLE: Harm, fits ["V3", "V2", "V1", "V5", "V4"], follows Actor,
         "the history is not linearizable: no order of the gets and puts explains their answers";
     CLERK_HANGS: Limit, suggests ["V4", "V3"], follows Actor,
@@ -118,6 +122,20 @@ pub fn check_successes_reported(operations: &[Operation]) -> Check {
         }
         None => Ok(()),
     }
+}
+
+/// Checks that a put has ended as `Maybe`, if any has lost a reply. Only MIT's tests require this.
+pub fn check_some_maybe(operations: &[Operation]) -> Check {
+    let is_doubtful = |it: &&Operation| it.has_missed_reply && it.outcome().is_some();
+    let doubtful_count = operations.iter().filter(is_doubtful).count();
+    if doubtful_count == 0 || operations.iter().any(|it| it.outcome() == Some(PutOutcome::Maybe)) {
+        return Ok(());
+    }
+    Err(Violation::new(
+        Breach::NEVER_MAYBE,
+        "at least one put to return `Maybe`",
+        format!("none did, although {} lost a reply", counted(doubtful_count, "put", "puts")),
+    ))
 }
 
 /// The history in which the chosen puts have this outcome.

@@ -47,8 +47,10 @@ pub(crate) fn many_clerks(lab: &Lab) {
 
 /// Goal: each put takes effect once although messages are lost, and the clerk's result is true.
 pub(crate) fn lost_messages(lab: &Lab) {
-    let mut client = lab.kvsrv(Net::Unreliable).client();
+    let server = lab.kvsrv(Net::Unreliable);
+    let mut client = server.client();
     for version in 0..80 {
         client.check_write("k", &format!("value {}", version + 1), version);
     }
+    lab.check_some_maybe(&server);
 }

@@ -96,6 +96,15 @@ impl GroupKind for KvSrv {
 }
 
 impl Lab {
+    /// If the submission must return `Maybe` after lost replies, checks that some put has.
+    #[doc(hidden)]
+    pub fn check_some_maybe(&self, server: &SingleServer) {
+        if self.submission.owes_maybe {
+            let operations = server.shared.kind.log.lock().history.operations.clone();
+            server.check(v_versions::check_some_maybe(&operations));
+        }
+    }
+
     /// Starts the submission's server of lab 1. Its clients have the submission's clerk.
     pub fn kvsrv(&self, net: Net) -> SingleServer {
         self.single_server(None, net)
