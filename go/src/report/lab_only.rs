@@ -70,12 +70,19 @@ fn of_faults(failure: &Failure) -> Option<LabOnly> {
 
 fn of_violation(failure: &Failure) -> Option<LabOnly> {
     let minor = failure.minor.as_ref().map(|it| it.kind);
-    if minor == Some(MinorKind::Limit) {
+    let breach = Breach::of_failure(failure)?;
+    // A follower that only lags until the next command has a violation that is otherwise harm.
+    if minor == Some(MinorKind::Limit) && breach.is_harm() {
         return Some(LabOnly::Limit);
     }
-    let requirement = Breach::of_failure(failure)?.lab_only?;
-    // A deviation that is not minor has failed one of MIT's own checks, so it is not excused.
-    (requirement != LabOnly::NoDeviation || minor.is_some()).then_some(requirement)
+    let requirement = breach.lab_only?;
+    let explains = match requirement {
+        // A failure that is not minor has failed one of MIT's own checks.
+        LabOnly::NoDeviation => minor.is_some(),
+        LabOnly::Limit => minor == Some(MinorKind::Limit),
+        _ => true,
+    };
+    explains.then_some(requirement)
 }
 
 #[cfg(test)]
@@ -175,6 +182,19 @@ mod tests {
             assert_eq!(late("InstallSnapshot"), None);
         }
         assert_eq!(with(&dimensions::SERVERS, 4, true, panic_in("Snapshot")), None);
+    }
+
+    #[test]
+    fn a_limit_of_this_lab_is_excused_but_a_stopped_timer_is_not() {
+        let missed = |breach: Breach| {
+            let minor = Minor { kind: MinorKind::Limit, rules: Vec::new(), risk: String::new() };
+            in_test("2R::faults", &Failure { minor: Some(minor), ..failure(breach.kind()) })
+        };
+        assert_eq!(missed(Breach::LEADER_FLOODS), Some(LabOnly::Limit));
+        assert_eq!(missed(Breach::NOT_APPLIED_BY_ALL), Some(LabOnly::Limit), "it only lags");
+        assert_eq!(missed(Breach::TIMER_STOPPED), None);
+        assert_eq!(missed(Breach::NEVER_STANDS_AGAIN), None);
+        assert_eq!(in_test("2B::count", &failure(Breach::TOO_MANY_RPCS.kind())), None);
     }
 
     #[test]

@@ -77,7 +77,7 @@ pub struct Description {
     #[doc(hidden)]
     pub hint: Option<&'static str>,
     /// The requirement that the violation misses, if only this lab has it and MIT's course does
-    /// not. A deviation has one by default.
+    /// not. A deviation has one by default, and so has a cost or a limit of this lab.
     #[doc(hidden)]
     pub lab_only: Option<LabOnly>,
 }
@@ -167,9 +167,12 @@ macro_rules! breaches {
     (@hazard_of Hazard) => { compile_error!("write `Hazard of [RULES]`: whose tests does it fail?") };
     (@hazard_of $severity:ident) => { [] };
     (@hazard_of $severity:ident $rules:tt) => { $rules };
-    (@lab_only Letter) => { Some(crate::LabOnly::NoDeviation) };
-    (@lab_only $severity:ident $(no)?) => { None };
-    (@lab_only $severity:ident $requirement:ident) => { Some(crate::LabOnly::$requirement) };
+    (@lab_only $severity:ident [$($mark:ident)?] no) => { None };
+    (@lab_only $severity:ident [$($mark:ident)?] $own:ident) => { Some(crate::LabOnly::$own) };
+    (@lab_only $severity:ident [cost]) => { Some(crate::LabOnly::Limit) };
+    (@lab_only $severity:ident [own_limit]) => { Some(crate::LabOnly::Limit) };
+    (@lab_only Letter [$($mark:ident)?]) => { Some(crate::LabOnly::NoDeviation) };
+    (@lab_only $severity:ident [$($mark:ident)?]) => { None };
     (@option) => { None };
     (@option $value:expr) => { Some($value) };
     ($(
@@ -196,7 +199,7 @@ macro_rules! breaches {
                 family: breaches!(@option $(crate::breach::Family::$family)?),
                 move_rules: breaches!(@option $(crate::m_moves::$moves)?),
                 hint: breaches!(@option $($hint)?),
-                lab_only: breaches!(@lab_only $severity $($lab_only)?),
+                lab_only: breaches!(@lab_only $severity [$($mark)?] $($lab_only)?),
             });)+
         }
         pub(crate) const BREACHES: &[crate::Breach] = &[$(crate::Breach::$name),+];

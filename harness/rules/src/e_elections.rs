@@ -125,10 +125,10 @@ breaches! {
         "a server starts an election right after it has voted",
         hint "restart the election timer each time you grant a vote";
     NEVER_STANDS_AGAIN: Limit + own_limit, suggests ["E1", "E2", "S1"], follows Election,
-        "a former leader does not ask for votes again",
+        "a former leader does not ask for votes again", lab_only(no),
         hint "the election timer must run again when a leader steps down";
     TIMER_STOPPED: Limit + own_limit, suggests ["E1", "E2", "S1"], follows Election,
-        "a server that hears from nobody sends no request",
+        "a server that hears from nobody sends no request", lab_only(no),
         hint "the election timer must run in every role but leader: look for a path that ends \
               its thread, or does not arm it again";
     TIMEOUTS_NOT_RANDOM: Limit + own_limit, suggests ["E4", "S1"], follows Actor,

@@ -49,7 +49,7 @@ breaches! {
     TOO_MANY_MOVES: Letter + cost, proves ["G5"], follows Change,
         "a change moves more shards than necessary";
     MOVE_BALANCES: Letter + cost, proves ["G5"], follows Change,
-        "a move changes other owners too, or is undone at once", lab_only(Limit),
+        "a move changes other owners too, or is undone at once", lab_only(SingleMove),
         hint "a move changes one owner, and does not balance";
     MOVE_LOST: Harm, proves ["G5"], follows Nothing,
         "a shard does not stay with the group to which it was moved",

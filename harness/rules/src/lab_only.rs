@@ -22,6 +22,8 @@ pub enum LabOnly {
     ExtremeParameters,
     /// A server stays within a limit on time or resources that no classic test has.
     Limit,
+    /// A move at the controller changes no other owner.
+    SingleMove,
     /// A server takes the requests of scripted peers.
     ScriptedPeers,
     /// A server follows the paper even where a deviation has no known harm.
@@ -55,6 +57,7 @@ impl LabOnly {
                 "MIT's tests require no progress under such extreme parameters"
             }
             Self::Limit => "MIT's tests do not check this",
+            Self::SingleMove => "MIT's tests check the owners only after a move of every shard",
             Self::ScriptedPeers => "MIT's tests have no scripted peers",
             Self::NoDeviation => {
                 "this deviates from the paper, but it has no known harm on its own, and MIT's tests accept it"
