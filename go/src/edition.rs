@@ -1,5 +1,8 @@
 //! The names of the labs in each year of MIT's course.
 
+use lab_harness::rules::LabOnly;
+use lab_tests::Test;
+
 use crate::build::Package;
 
 /// An edition of MIT's course, identified by its year.
@@ -15,7 +18,32 @@ const UNTESTED: [(&str, &str); 5] = [
     ("shardkv1", "shardkv1"),
 ];
 
+/// The ports of tests that older editions lack, each with the first edition that has it.
+const ADDED: [(&str, u32); 11] = [
+    ("2A::many_elections", 2021),
+    ("2B::rpc_bytes", 2020),
+    ("2B::follower_failure", 2023),
+    ("2B::leader_failure", 2023),
+    ("2D::snapshot_all_crash", 2022),
+    ("2D::snapshot_init", 2023),
+    ("3A::speed", 2021),
+    ("3B::speed", 2021),
+    ("4A::minimal_again", 2024),
+    ("4B::rejection", 2024),
+    ("4B::concurrent3", 2021),
+];
+
 impl Edition {
+    /// Returns `test` as it counts for this edition. A test of a later edition still finds bugs,
+    /// but its limits are requirements of this lab alone.
+    pub(crate) fn view_of(self, test: &'static Test) -> &'static Test {
+        if ADDED.iter().any(|(name, year)| *name == test.name && self.0 < *year) {
+            Box::leak(Box::new(test.only_in_this_lab(LabOnly::LaterEdition)))
+        } else {
+            test
+        }
+    }
+
     /// Returns the reason if the battery cannot test `package` as this edition defines it.
     pub(crate) fn lacks(self, package: Package) -> Option<&'static str> {
         match (self.0, package) {
@@ -77,6 +105,15 @@ pub(crate) fn untested_labs(folders: &[String]) -> Vec<&'static str> {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_test_is_of_this_lab_alone_until_the_edition_that_added_it() {
+        for (name, year) in ADDED {
+            let test = lab_tests::TESTS.iter().find(|test| test.name == name).expect(name);
+            assert_eq!(Edition(year - 1).view_of(test).lab_only, Some(LabOnly::LaterEdition));
+            assert_eq!(Edition(year).view_of(test).lab_only, None, "{name}");
+        }
+    }
 
     #[test]
     fn a_part_has_two_names_only_if_they_differ() {

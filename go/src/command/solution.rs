@@ -80,7 +80,7 @@ impl<'a> Solution<'a> {
         let mut solution = Self {
             cli,
             edition,
-            tests,
+            tests: tests.into_iter().map(|test| edition.view_of(test)).collect(),
             skipped: Vec::new(),
             service_error: None,
             subjects: Vec::new(),

@@ -28,6 +28,10 @@ fn of_test(test: &Test, failure: &Failure) -> Option<LabOnly> {
             failure.outcome == Outcome::Aborted || failure.kind == Some(FailureKind::MemoryLimit)
         }
         LabOnly::ProgressInPartitions => breach.is_some_and(|it| !it.is_safety()),
+        // An operation that hangs fails long before the limit of the whole test.
+        LabOnly::LaterEdition => {
+            breach.is_some_and(|it| it.is_own_limit || it.is_cost || it == Breach::TEST_TOO_LONG)
+        }
         _ => true,
     };
     explains.then_some(requirement)

@@ -28,6 +28,8 @@ pub enum LabOnly {
     ScriptedPeers,
     /// A server follows the paper even where a deviation has no known harm.
     NoDeviation,
+    /// A server stays within the limits of a test that MIT added after the solution's edition.
+    LaterEdition,
 }
 
 impl LabOnly {
@@ -59,6 +61,7 @@ impl LabOnly {
             Self::Limit => "MIT's tests do not check this",
             Self::SingleMove => "MIT's tests check the owners only after a move of every shard",
             Self::ScriptedPeers => "MIT's tests have no scripted peers",
+            Self::LaterEdition => "this limit comes from a test that your edition does not have",
             Self::NoDeviation => {
                 "this deviates from the paper, but it has no known harm on its own, and MIT's tests accept it"
             }
