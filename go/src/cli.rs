@@ -79,7 +79,7 @@ pub(crate) struct Launcher {
 const EXIT_CODES: &str = "\
 Exit codes:
   0          no bug and no risk was found; warnings, challenges and requirements of this lab do not count
-  1          a bug or a risk was found
+  1          a bug or a risk was found, or the code for a part or test that you named is not written
   2          neither was found, but a run was inconclusive
   3          usage: a wrong folder, flag, part or mapping file
   4          no selected test applies to this solution

@@ -13,7 +13,7 @@ use rayon::prelude::*;
 use super::solution::Solution;
 use crate::error::{Error, PASSED};
 use crate::report::{self, Cause, FailedRun, Progress, Severity, Tally, labelled, say};
-use crate::run::{RunResult, cost, interrupt, is_randomized, package_of};
+use crate::run::{RunResult, Skip, cost, interrupt, is_randomized, package_of};
 
 /// The upper bound of a random first seed. Seeds are short, because people copy them.
 const SEED_LIMIT: u64 = 1_000_000;
@@ -30,7 +30,8 @@ pub(super) fn run(solution: &Solution<'_>) -> Result<u8, Error> {
         .map_err(|error| Error::machine(format!("Ctrl-C cannot be caught: {error}")))?;
     let mut tally = run_all(solution, &pool)?;
     tally.is_interrupted = interrupt::was_received();
-    solution.skipped.iter().for_each(|(test, reason)| tally.skip(test, reason));
+    solution.skipped.iter().for_each(|(test, skip)| tally.skip(test, skip.clone()));
+    tally.demanded.clone_from(&solution.demanded);
     // Take the profiles now, or the extra runs for the pictures would count as the slowest.
     let profiles = solution.profiles();
     let causes = tally.causes();
@@ -83,7 +84,7 @@ fn run_all(solution: &Solution<'_>, pool: &rayon::ThreadPool) -> Result<Tally, E
     run_tests(&elections)?;
     if 1 < elections.len() && tally.lock().has_only_failures() && !interrupt::was_received() {
         for test in later.extract_if(.., |test| package_of(test).has_raft()) {
-            tally.lock().skip(test, "no election test passes yet");
+            tally.lock().skip(test, Skip::inapplicable("no election test passes yet"));
         }
     }
     run_tests(&later)?;

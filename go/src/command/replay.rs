@@ -6,7 +6,7 @@ use lab_picture::{Kind, Picture, View};
 use lab_record::seconds;
 
 use super::solution::Solution;
-use crate::error::{Error, INCONCLUSIVE, NOT_REPRODUCED, NOTHING_SELECTED, PASSED};
+use crate::error::{Error, FAILED, INCONCLUSIVE, NOT_REPRODUCED, NOTHING_SELECTED, PASSED};
 use crate::report::{Severity, say};
 use crate::run::RunResult;
 
@@ -19,8 +19,12 @@ pub(super) fn run(solution: &Solution<'_>, seed: u64) -> Result<u8, Error> {
         say(format!("skipped {reason}"));
         Ok(NOTHING_SELECTED)
     };
-    if let Some((_, reason)) = solution.skipped.first() {
-        return skipped(reason);
+    if let Some((_, skip)) = solution.skipped.first() {
+        if solution.demanded.is_empty() {
+            return skipped(&skip.reason);
+        }
+        say(format!("failed  {}", skip.reason));
+        return Ok(FAILED);
     }
     let cli = solution.cli;
     let test = solution.tests[0];

@@ -16,7 +16,7 @@ use crate::edition::{Edition, untested_labs};
 use crate::error::{DOES_NOT_COMPILE, Error, FRAMEWORK_ERROR};
 use crate::fields::{FILE_NAME, Mapping};
 use crate::report::{self, Wording, labelled, say};
-use crate::run::{self, Subject, package_of};
+use crate::run::{self, Skip, Subject, package_of};
 use crate::wasm::Compiler;
 
 pub(super) struct Solution<'a> {
@@ -25,7 +25,9 @@ pub(super) struct Solution<'a> {
     /// The selected tests that apply.
     pub(super) tests: Vec<&'static Test>,
     /// The selected tests that do not apply, each with the reason.
-    pub(super) skipped: Vec<(&'static Test, String)>,
+    pub(super) skipped: Vec<(&'static Test, Skip)>,
+    /// The names of the skipped tests that count as failed.
+    pub(super) demanded: Vec<&'static str>,
     /// The exit code for a service that has failed to build, if there is one.
     pub(super) service_error: Option<u8>,
     subjects: Vec<(Package, Subject)>,
@@ -82,6 +84,7 @@ impl<'a> Solution<'a> {
             edition,
             tests: tests.into_iter().map(|test| edition.view_of(test)).collect(),
             skipped: Vec::new(),
+            demanded: Vec::new(),
             service_error: None,
             subjects: Vec::new(),
         };
@@ -101,6 +104,7 @@ impl<'a> Solution<'a> {
                 Err(error) => solution.leave_out(package, error)?,
             }
         }
+        solution.demanded = run::demanded(&cli.tests, &layout, &solution.skipped);
         Ok(solution)
     }
 
@@ -221,9 +225,8 @@ impl<'a> Solution<'a> {
         if !package.is_optional() || !self.cli.tests.is_empty() {
             self.service_error = Some(error.code);
         }
-        self.skip(|test| {
-            (package_of(test) == package).then(|| format!("{name} does not build; see above"))
-        });
+        let skip = Skip::inapplicable(format!("{name} does not build; see above"));
+        self.skip(|test| (package_of(test) == package).then(|| skip.clone()));
         Ok(())
     }
 
@@ -281,7 +284,7 @@ impl<'a> Solution<'a> {
         self.tests.iter().copied().filter(|test| package_of(test) == package).collect()
     }
 
-    fn skip(&mut self, reason: impl Fn(&Test) -> Option<String>) {
+    fn skip(&mut self, reason: impl Fn(&Test) -> Option<Skip>) {
         self.skipped.extend(self.tests.iter().filter_map(|test| Some((*test, reason(test)?))));
         self.tests.retain(|test| reason(test).is_none());
     }

@@ -8,6 +8,7 @@ use lab_tests::{TESTS, Test};
 use super::severity::Severity;
 use super::tally::{Cause, Tally};
 use super::terminal::say;
+use crate::build::Package;
 use crate::error::{FAILED, PASSED};
 use crate::run::package_of;
 
@@ -19,7 +20,13 @@ const NAMES_MAX: usize = 4;
 pub(crate) fn print_result(tally: &Tally, causes: &[Cause<'_>]) {
     say("");
     print_skipped(tally);
-    let mut clauses = vec![findings(tally, causes)];
+    let mut clauses = Vec::new();
+    if !tally.demanded.is_empty() {
+        clauses.push("failed, because the selected tests need code that is not written".to_owned());
+    } else if tally.has_unwritten() {
+        clauses.push("incomplete, because some code is not written yet".to_owned());
+    }
+    clauses.push(findings(tally, causes));
     let is_undecided =
         |it: &Cause<'_>| matches!(it.severity, Severity::Inconclusive | Severity::FrameworkError);
     if tally.exit_code() == FAILED && causes.iter().any(is_undecided) {
@@ -52,19 +59,36 @@ fn findings(tally: &Tally, causes: &[Cause<'_>]) -> String {
     let count = |severity| causes.iter().filter(|it| it.severity == severity).count();
     let bugs = counted(count(Severity::Bug), "bug", "bugs");
     let risks = counted(count(Severity::Risk), "risk", "risks");
-    let runs = counted(tally.run_count(), "run", "runs");
+    let runs =
+        format!("{} of {}", counted(tally.run_count(), "run", "runs"), tested_packages(tally));
     let has_failures = 0 < count(Severity::Bug) + count(Severity::Risk);
     if tally.run_count() == 0 {
         "no test was run".to_owned()
-    } else if !has_failures && tally.exit_code() != PASSED {
+    } else if !has_failures && tally.demanded.is_empty() && tally.exit_code() != PASSED {
         "some runs have no verdict".to_owned()
     } else if !tally.warnings().is_empty() {
         let warnings = counted(tally.warnings().len(), "warning", "warnings");
         format!("{bugs}, {risks} and {warnings} found in {runs}")
-    } else if has_failures {
+    } else if has_failures || tally.has_unwritten() {
         format!("{bugs} and {risks} found in {runs}")
     } else {
         format!("no bug and no risk found in {runs}")
+    }
+}
+
+/// Names the packages that have had a run, so that the result says nothing about the others.
+fn tested_packages(tally: &Tally) -> String {
+    let has_run = |test: &&Test| tally.tests.get(test.name).is_some_and(|it| it.runs > 0);
+    let tested = Vec::from_iter(TESTS.iter().filter(has_run).map(package_of));
+    let packages = Package::ALL.into_iter().filter(|package| tested.contains(package));
+    listed(&Vec::from_iter(packages.map(Package::name)))
+}
+
+/// Joins `names`, as in `a, b and c`.
+fn listed(names: &[&str]) -> String {
+    match names {
+        [others @ .., last] if !others.is_empty() => format!("{} and {last}", others.join(", ")),
+        _ => names.concat(),
     }
 }
 
@@ -72,12 +96,15 @@ fn parts() -> impl Iterator<Item = &'static [Test]> {
     TESTS.chunk_by(|a, b| a.part == b.part)
 }
 
-fn reason<'a>(tally: &'a Tally, test: &Test) -> Option<&'a str> {
-    tally.tests.get(test.name)?.skipped_because.as_deref()
+/// The label and the reason of a test that has not run.
+fn reason<'a>(tally: &'a Tally, test: &Test) -> Option<(&'static str, &'a str)> {
+    let skip = tally.tests.get(test.name)?.skip.as_ref()?;
+    let label = if tally.demanded.contains(&test.name) { "failed " } else { "skipped" };
+    Some((label, &skip.reason))
 }
 
 fn print_skipped(tally: &Tally) {
-    let mut skipped = BTreeMap::<&str, Vec<String>>::new();
+    let mut skipped = BTreeMap::<_, Vec<String>>::new();
     for tests in parts() {
         for test in tests {
             let Some(why) = reason(tally, test) else { continue };
@@ -93,13 +120,13 @@ fn print_skipped(tally: &Tally) {
             skipped.entry(why).or_default().push(name);
         }
     }
-    for (why, mut names) in skipped {
+    for ((label, why), mut names) in skipped {
         names.dedup();
-        let mut line = "skipped".to_owned();
+        let mut line = label.to_owned();
         for piece in names.iter().map(|name| format!(" {name},")).chain([format!(" because {why}")])
         {
             if LINE_CHARS_MAX < line.len() + piece.len() {
-                say(std::mem::replace(&mut line, " ".repeat("skipped".len())));
+                say(std::mem::replace(&mut line, " ".repeat(label.len())));
             }
             line += &piece;
         }
@@ -113,19 +140,17 @@ fn skipped_in_brief(tally: &Tally) -> Option<String> {
     let mut pieces = Vec::new();
     for tests in parts() {
         let part = tests[0].part;
-        let count = tests.iter().filter(|test| reason(tally, test).is_some()).count();
+        let is_skipped =
+            |test: &&Test| reason(tally, test).is_some() && !tally.demanded.contains(&test.name);
+        let count = tests.iter().filter(is_skipped).count();
         if count == tests.len() {
             whole_parts.push(part);
         } else if 0 < count {
             pieces.push(format!("{count} of the {} tests of {part}", tests.len()));
         }
     }
-    match whole_parts[..] {
-        [] => {}
-        [only] => pieces.insert(0, format!("all of {only}")),
-        [ref others @ .., last] => {
-            pieces.insert(0, format!("all of {} and {last}", others.join(", ")));
-        }
+    if !whole_parts.is_empty() {
+        pieces.insert(0, format!("all of {}", listed(&whole_parts)));
     }
     (!pieces.is_empty()).then(|| format!("skipped {}", pieces.join(", ")))
 }

@@ -7,8 +7,8 @@ use lab_tests::Test;
 
 use super::lab_only::lab_only;
 use super::severity::Severity;
-use crate::error::{NOTHING_SELECTED, PASSED};
-use crate::run::{RunResult, is_randomized};
+use crate::error::{FAILED, NOTHING_SELECTED, PASSED};
+use crate::run::{RunResult, Skip, is_randomized};
 
 #[cfg(test)]
 mod tests;
@@ -21,6 +21,8 @@ pub(crate) struct Tally {
     pub(crate) notes: BTreeMap<String, &'static Test>,
     /// One warning for each kind of violation.
     warnings: BTreeMap<FailureKind, Warning>,
+    /// The names of the skipped tests that count as failed.
+    pub(crate) demanded: Vec<&'static str>,
     pub(super) has_checks_off: bool,
     pub(crate) is_interrupted: bool,
 }
@@ -41,7 +43,7 @@ type Way = (Severity, &'static str, Option<FailureKind>, Option<String>);
 pub(super) struct Counts {
     pub(super) runs: u64,
     pub(super) passed: u64,
-    pub(super) skipped_because: Option<String>,
+    pub(super) skip: Option<Skip>,
 }
 
 /// The run with the lowest seed among those that fail in one way.
@@ -106,8 +108,8 @@ fn merge_same_defects(causes: Vec<Cause<'_>>) -> Vec<Cause<'_>> {
 }
 
 impl Tally {
-    pub(crate) fn skip(&mut self, test: &Test, reason: &str) {
-        self.tests.entry(test.name).or_default().skipped_because = Some(reason.to_owned());
+    pub(crate) fn skip(&mut self, test: &Test, skip: Skip) {
+        self.tests.entry(test.name).or_default().skip = Some(skip);
     }
 
     /// Counts a run. Returns it if it is the first of its test to fail in this way.
@@ -120,7 +122,7 @@ impl Tally {
         let finding = match result {
             RunResult::Finished(finding) => finding,
             RunResult::Skipped(reason) => {
-                self.skip(test, reason);
+                self.skip(test, Skip::inapplicable(reason));
                 return None;
             }
             RunResult::Interrupted => return None,
@@ -201,6 +203,11 @@ impl Tally {
         self.tests.values().all(|it| it.passed == 0)
     }
 
+    /// Whether a test has not run because its code is not written.
+    pub(super) fn has_unwritten(&self) -> bool {
+        self.tests.values().flat_map(|it| &it.skip).any(|skip| skip.is_unwritten)
+    }
+
     pub(super) fn run_count(&self) -> u64 {
         self.tests.values().map(|it| it.runs).sum()
     }
@@ -237,6 +244,7 @@ impl Tally {
 
     pub(crate) fn exit_code(&self) -> u8 {
         match self.failures.keys().next() {
+            _ if !self.demanded.is_empty() => FAILED,
             Some((worst, ..)) => worst.exit_code(),
             None if self.run_count() == 0 => NOTHING_SELECTED,
             None => PASSED,

@@ -9,8 +9,8 @@ mod subject;
 pub(crate) mod worker;
 
 pub(crate) use plan::{
-    absence, cost, is_quick, is_randomized, lack_of_snapshots, package_of, reason_to_skip,
+    Skip, absence, cost, is_quick, is_randomized, lack_of_snapshots, package_of, reason_to_skip,
     unknown_fields, unwritten_part,
 };
-pub(crate) use selection::{check_names, select};
+pub(crate) use selection::{check_names, demanded, select};
 pub(crate) use subject::{RunResult, Subject};

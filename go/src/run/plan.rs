@@ -10,6 +10,24 @@ use crate::fields::Mapping;
 
 pub(super) const NO_MESSAGES: &str = "the test cannot read the messages that it needs";
 
+/// The reason why a test does not run.
+#[derive(Clone)]
+pub(crate) struct Skip {
+    pub(crate) reason: String,
+    /// Whether the solution lacks code that its edition asks for. Otherwise the test does not apply.
+    pub(crate) is_unwritten: bool,
+}
+
+impl Skip {
+    pub(crate) fn inapplicable(reason: impl Into<String>) -> Self {
+        Self { reason: reason.into(), is_unwritten: false }
+    }
+
+    fn unwritten(reason: impl Into<String>) -> Self {
+        Self { reason: reason.into(), is_unwritten: true }
+    }
+}
+
 pub(crate) fn package_of(test: &Test) -> Package {
     match test.crates {
         // The IDs of the lock's rules begin with D.
@@ -25,23 +43,26 @@ pub(crate) fn package_of(test: &Test) -> Package {
 }
 
 /// Returns the reason if the solution has no testable form of `package`.
-pub(crate) fn absence(package: Package, layout: &Layout, edition: Edition) -> Option<String> {
+pub(crate) fn absence(package: Package, layout: &Layout, edition: Edition) -> Option<Skip> {
     if package.has_raft() && !layout.has(Package::Raft) {
-        return Some("there is no folder raft or raft1".to_owned());
+        return Some(Skip::unwritten("there is no folder raft or raft1"));
     }
     // Lab 1 needs no Raft, so it may come from another edition.
     if !package.has_raft() && layout.has(package) {
         return None;
     }
     match edition.lacks(package) {
-        Some(reason) => Some(reason.to_owned()),
+        Some(reason) => Some(Skip::inapplicable(reason)),
         None if layout.has(package) => None,
-        None => Some(format!("there is no folder {}", package.folder())),
+        None => Some(Skip {
+            reason: format!("there is no folder {}", package.folder()),
+            is_unwritten: package.has_raft() || edition.name_of("1A").is_some(),
+        }),
     }
 }
 
 /// Returns the reason to skip `test` if a part that it builds on is not written yet.
-pub(crate) fn unwritten_part(test: &Test, solution: &Description) -> Option<String> {
+pub(crate) fn unwritten_part(test: &Test, solution: &Description) -> Option<Skip> {
     let needed: &[&str] = match package_of(test) {
         Package::Raft if test.part == "2A" => &["2A"],
         Package::Raft => &["2A", "2B"],
@@ -59,7 +80,7 @@ pub(crate) fn unwritten_part(test: &Test, solution: &Description) -> Option<Stri
 }
 
 /// Returns the reason if the sources alone rule out `test`.
-pub(crate) fn reason_to_skip(test: &Test, solution: &Description) -> Option<String> {
+pub(crate) fn reason_to_skip(test: &Test, solution: &Description) -> Option<Skip> {
     if let Some(reason) = unwritten_part(test, solution) {
         return Some(reason);
     }
@@ -74,26 +95,27 @@ pub(crate) fn reason_to_skip(test: &Test, solution: &Description) -> Option<Stri
         _ if test.needs.contains(&Capability::Persistence) => return unwritten(&["2C"], solution),
         _ => return None,
     };
-    Some(reason.to_owned())
+    Some(Skip::inapplicable(reason))
 }
 
-fn unwritten(parts: &[&str], solution: &Description) -> Option<String> {
+fn unwritten(parts: &[&str], solution: &Description) -> Option<Skip> {
     let (part, evidence) = parts.iter().find_map(|it| solution.unwritten.get_key_value(*it))?;
     let edition = Edition(solution.edition);
-    Some(match part.as_str() {
+    Some(Skip::unwritten(match part.as_str() {
         "moves" | "snapshots" => {
             format!("part {} is not finished: {evidence}", edition.both_names("4B"))
         }
         _ => format!("part {} is not written yet: {evidence}", edition.both_names(part)),
-    })
+    }))
 }
 
 /// Returns the reason if no test can ask `package` for snapshots.
-pub(crate) fn lack_of_snapshots(package: Package, solution: &Description) -> Option<String> {
+pub(crate) fn lack_of_snapshots(package: Package, solution: &Description) -> Option<Skip> {
     match package {
-        Package::Raft if !solution.has_snapshots => {
-            Some("the solution has no snapshots that a test can ask for".to_owned())
-        }
+        Package::Raft if !solution.has_snapshots => Some(Skip {
+            reason: "the solution has no snapshots that a test can ask for".to_owned(),
+            is_unwritten: Edition(solution.edition).name_of("2D").is_some(),
+        }),
         Package::Raft => unwritten(&["2C", "2D"], solution),
         Package::KvRaft => unwritten(&["2C", "2D", "3B"], solution),
         Package::ShardKv => unwritten(&["2C", "2D", "snapshots"], solution),
@@ -102,13 +124,13 @@ pub(crate) fn lack_of_snapshots(package: Package, solution: &Description) -> Opt
 }
 
 /// Returns the reason if `test` needs message fields that the mapping lacks.
-pub(crate) fn unknown_fields(test: &Test, mapping: &Mapping) -> Option<String> {
+pub(crate) fn unknown_fields(test: &Test, mapping: &Mapping) -> Option<Skip> {
     let message = match mapping.lacks().into_iter().find(|it| test.needs.contains(it))? {
         Capability::VoteFields => "RequestVote",
         Capability::AppendFields => "AppendEntries",
         _ => "InstallSnapshot",
     };
-    Some(format!("some of the paper's fields of {message} were not found"))
+    Some(Skip::inapplicable(format!("some of the paper's fields of {message} were not found")))
 }
 
 pub(crate) fn is_randomized(test: &Test) -> bool {

@@ -1,8 +1,9 @@
 //! Finds the tests that the command line names.
 
+use lab_harness::Approach;
 use lab_tests::{TESTS, Test};
 
-use super::plan::package_of;
+use super::plan::{Skip, package_of};
 use crate::build::Layout;
 use crate::edition::Edition;
 use crate::error::Error;
@@ -20,6 +21,28 @@ pub(crate) fn select(names: &[String], layout: &Layout) -> Vec<&'static Test> {
     let named = names.iter().flat_map(|name| preferred(tests_named(name), layout));
     let named = Vec::from_iter(named.map(|test| test.name));
     TESTS.iter().filter(|test| names.is_empty() || named.contains(&test.name)).collect()
+}
+
+/// The names of the `skipped` tests that fail, because the user has asked for them and their code is
+/// not written. One of MIT's parts needs all its tests. Any other name needs one test that runs.
+pub(crate) fn demanded(
+    names: &[String],
+    layout: &Layout,
+    skipped: &[(&'static Test, Skip)],
+) -> Vec<&'static str> {
+    let skip_of = |test: &Test| skipped.iter().find(|(it, _)| it.name == test.name).map(|it| &it.1);
+    let mut demanded = Vec::new();
+    for name in names {
+        let tests = preferred(tests_named(name), layout);
+        let is_of_classic_part = |test: &&Test| {
+            test.approach == Approach::Classic && test.part.eq_ignore_ascii_case(name)
+        };
+        if tests.iter().any(is_of_classic_part) || tests.iter().all(|it| skip_of(it).is_some()) {
+            let is_unwritten = |test: &&Test| skip_of(test).is_some_and(|skip| skip.is_unwritten);
+            demanded.extend(tests.into_iter().filter(is_unwritten).map(|test| test.name));
+        }
+    }
+    demanded
 }
 
 /// The tests that match `name`, which is a part, a full name, or a name without its part.

@@ -178,9 +178,8 @@ fn a_lone_folder_with_another_name() {
         .with("raft/spread.go", "package raft\nvar spread int")
         .edit("rand.Intn(400)", "rand.Intn(spread)")
         .moved("raft/", "Lab2/")
-        .run("2A persist1 3A")
-        .passes()
-        .says("there is no folder kvraft");
+        .run("2A persist1")
+        .passes();
 }
 
 #[test]

@@ -71,8 +71,9 @@ fn only_the_written_parts_run() {
         .run("")
         .passes()
         .says("part 2B is not written yet")
-        .says("in 3 runs")
+        .says("result  incomplete")
+        .says("in 3 runs of raft;")
         .says("not tested: mr");
     assert!(output.text.lines().count() <= 18, "{}", output.text);
-    solution.run("2C").exits(4).says("no test was run");
+    solution.run("2C").exits(1).says("no test was run");
 }

@@ -58,8 +58,9 @@ fn an_unwritten_lock_gets_a_short_answer() {
     solution
         .edit("l.store.Put(l.name, free, version)", "_ = version")
         .run("1A 1B 1X")
-        .passes()
-        .says("skipped 1B, 5 tests of 1X, because part 1B (your lab 2) is not written yet")
+        .exits(1)
+        .says("failed  1B, because part 1B (your lab 2) is not written yet")
+        .says("skipped 5 tests of 1X, because")
         .says("in 10 runs");
 }
 

@@ -52,9 +52,9 @@ fn a_service_that_moves_no_shard_gets_a_short_answer() {
         .edit("shard.Stage = awaited", "*shard = shard.copyAt(served)")
         .edit("shard.Stage = leaving", "shard.Stage = elsewhere")
         .run("4A::moves 4B 4C")
-        .passes()
+        .exits(1)
         .says("because part 4B is not finished: the server never uses `make_end`")
-.says("in 2 runs");
+        .says("in 2 runs");
     assert!(output.text.lines().count() <= 20, "{}", output.text);
 }
 

@@ -11,14 +11,20 @@ use crate::solution::Solution;
 #[test]
 fn the_result_line_names_what_was_skipped() {
     let solution = Solution::correct().edit(") Snapshot(", ") Discard(");
-    let output = solution.run("2D one_vote snapshot_once").passes();
+    let of_2020 = solution
+        .edit(") Save(", ") SaveStateAndSnapshot(")
+        .edit("disk.Save(", "disk.SaveStateAndSnapshot(");
+    let output = of_2020.run("2D one_vote snapshot_once").passes();
     assert_eq!(
         output.after("result  "),
-        "no bug and no risk found in 1 run; skipped all of 2D, 1 of the 45 tests of 2X"
+        "no bug and no risk found in 1 run of raft; skipped all of 2D, 1 of the 45 tests of 2X"
     );
     let unwritten = Solution::correct().edit("rf.currentTerm, command}", "rf.currentTerm, nil}");
-    unwritten.run("2B 2C 2D").exits(4).says("no test was run; skipped all of 2B, 2C and 2D");
-    solution.run("one_vote").passes().lacks("skipped");
+    assert_eq!(
+        unwritten.run("2B 2C 2D").exits(1).after("result  "),
+        "failed, because the selected tests need code that is not written; no test was run"
+    );
+    of_2020.run("one_vote").passes().lacks("skipped");
 }
 
 #[test]

@@ -9,12 +9,27 @@ fn without_persistence() -> Solution {
 #[test]
 fn no_test_blames_a_solution_that_does_not_persist_yet() {
     without_persistence()
-        .run("2C 2X 2R 3X 3R")
+        .run("unreliable_agree figure8_unreliable 2X 2R 3X 3R")
         .passes()
         .says("2X::crash_at_vote")
         .says("part 2C is not written yet")
         .says("in 47 runs")
+        .says("result  incomplete")
+        .lacks("no bug and no risk")
         .lacks("Warnings");
+}
+
+#[test]
+fn a_named_part_or_test_fails_if_its_code_is_not_written() {
+    for named in ["2C", "2A 2c", "persist1", "2X::crash_at_vote", "2C::persist1 --replay"] {
+        without_persistence().run(named).exits(1).says("failed  ").says("2C is not written yet");
+    }
+    Solution::correct().without("kvraft").run("2A 3A").exits(1).says("there is no folder kvraft");
+}
+
+#[test]
+fn a_name_of_several_tests_needs_only_one_with_written_code() {
+    Solution::correct().without("kvraft").run("deposed_leader").passes().says("in 1 run of raft;");
 }
 
 #[test]
@@ -33,8 +48,9 @@ fn a_test_that_only_happens_to_use_snapshots_runs_without_them() {
             "_ = data; panic(`not written`)",
         )
         .run("short_absences no_wait_under_lock crash_before_reply duplicate_table")
-        .passes()
-        .says("skipped 3X::duplicate_table, because part 2D is not written yet")
+        .exits(1)
+        .says("0 bugs and 0 risks")
+        .says("failed  3X::duplicate_table, because part 2D is not written yet")
         .says("in 4 runs");
 }
 
@@ -43,8 +59,9 @@ fn a_persist_that_returns_at_once_is_not_written_yet() {
     Solution::correct()
         .edit("persist() {", "persist() { return")
         .run("persist1 one_vote stalled_handlers")
-        .passes()
-        .says("skipped 2C::persist1, because part 2C is not written yet")
+        .exits(1)
+        .says("0 bugs and 0 risks")
+        .says("failed  2C::persist1, because part 2C is not written yet")
         .says("in 2 runs");
 }
 
