@@ -3,6 +3,8 @@
 use std::io;
 use std::path::Path;
 
+use crate::wasm::address_space::tight_limit;
+
 pub(crate) const PASSED: u8 = 0;
 pub(crate) const FAILED: u8 = 1;
 pub(crate) const INCONCLUSIVE: u8 = 2;
@@ -41,8 +43,14 @@ impl Error {
         Self { label: "toolchain", facts, remedy: remedy.to_owned(), code: NO_TOOLCHAIN }
     }
 
-    pub(crate) fn machine(facts: String) -> Self {
-        let remedy = "the same command when that is fixed".to_owned();
+    /// An error of the machine. A tight address space can cause any of them, so it is always named.
+    pub(crate) fn machine(mut facts: String) -> Self {
+        let mut remedy = "the same command when that is fixed".to_owned();
+        if let Some(bytes) = tight_limit() {
+            facts += &format!("\n`ulimit -v` limits the address space to {} MiB", bytes >> 20);
+            remedy =
+                "the same command after `ulimit -v unlimited`, or with a higher limit".to_owned();
+        }
         Self { label: "machine", facts, remedy, code: MACHINE }
     }
 

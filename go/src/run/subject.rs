@@ -20,6 +20,7 @@ use super::worker::{self, Appendix, Probed};
 use crate::adapter::Spec;
 use crate::error::{Error, FRAMEWORK_ERROR, MACHINE};
 use crate::fields::{Mapping, Observations, infer};
+use crate::wasm::address_space::tight_limit;
 
 const OUTPUT_LINES_MAX: usize = 12;
 
@@ -74,16 +75,23 @@ impl Subject {
             }
             interrupt::wait_for(child)
         };
-        run().map_err(|error| Error::machine(format!("no process can be started: {error}")))
+        let output =
+            run().map_err(|error| Error::machine(format!("no process can be started: {error}")))?;
+        if output.status.code() == Some(MACHINE.into()) {
+            return Err(Error::machine(last_output(&output).join("\n")));
+        }
+        Ok(output)
     }
 
     pub(crate) fn probe(&self) -> Result<Probed, Error> {
         let output = self.work(None)?;
         if output.status.code() == Some(FRAMEWORK_ERROR.into()) {
-            return Err(Error::own(&last_output(&output).join("\n")));
-        }
-        if output.status.code() == Some(MACHINE.into()) {
-            return Err(Error::machine(last_output(&output).join("\n")));
+            let facts = last_output(&output).join("\n");
+            return Err(if tight_limit().is_some() {
+                Error::machine(facts)
+            } else {
+                Error::own(&facts)
+            });
         }
         // If the solution has crashed the probe, infer the mapping from names and types alone. The
         // tests will report the crash.
@@ -123,6 +131,11 @@ impl Subject {
             Err(_) if interrupt::was_received() => return Ok(RunResult::Interrupted),
             Err(_) => Finding::not_passed(of_dead_worker(&order.test, &output)),
         };
+        if let Some(failure) = finding.failure.as_ref().filter(|it| may_lack_addresses(it)) {
+            let facts = failure.facts.iter().map(|fact| fact.words.trim());
+            let facts = Vec::from_iter(facts.take(2)).join("\n");
+            return Err(Error::machine(format!("{} cannot finish\n{facts}", order.test)));
+        }
         let appendix = Appendix::read(&output.stderr);
         if !appendix.samples.is_empty() {
             self.keep_if_slowest(Profile {
@@ -154,6 +167,12 @@ impl Subject {
         }
         Ok(RunResult::Finished(Box::new(finding)))
     }
+}
+
+/// Whether a tight address space can explain `failure`, which then says nothing about the solution.
+fn may_lack_addresses(failure: &Failure) -> bool {
+    use FailureKind::{LabError, MemoryLimit, ThreadLimit};
+    tight_limit().is_some() && matches!(failure.kind, Some(LabError | MemoryLimit | ThreadLimit))
 }
 
 fn own_program() -> io::Result<PathBuf> {

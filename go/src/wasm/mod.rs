@@ -1,6 +1,7 @@
 //! Runs a Go program, the *guest*, in wasmtime. A *step* runs the guest until it makes a request of
 //! the host, such as a lock or a sleep. This module knows nothing about lab threads.
 
+pub(crate) mod address_space;
 mod engine;
 mod imports;
 mod inspection;

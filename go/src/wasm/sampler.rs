@@ -16,7 +16,7 @@ pub(crate) type Samples = BTreeMap<u32, u32>;
 static WATCHED: Mutex<Option<Word>> = Mutex::new(None);
 static SAMPLES: Mutex<Samples> = Mutex::new(Samples::new());
 
-/// The host's address of the word. The memory of an instance is in a pool, and never moves.
+/// The host's address of the word. The memory of an instance never moves.
 #[derive(Clone, Copy)]
 pub(super) struct Word(usize);
 

@@ -2,8 +2,9 @@
 
 use std::fs;
 use std::os::unix::fs::PermissionsExt;
+use std::process::Command;
 
-use crate::solution::Solution;
+use crate::solution::{Output, Solution};
 
 #[test]
 fn a_wrong_folder_or_part() {
@@ -60,6 +61,32 @@ fn a_missing_or_old_go() {
     fs::write(&go, "#!/bin/sh\necho go1.19.8; echo /go").expect("a script");
     fs::set_permissions(go, fs::Permissions::from_mode(0o755)).expect("a script");
     run().says("go1.19.8 is too old");
+}
+
+fn with_address_space(gibibytes: u64, solution: &Solution, arguments: &str) -> Output {
+    solution.run_by(arguments, |command| {
+        let mut limited = Command::new("sh");
+        limited.args(["-c", &format!("ulimit -v {} && exec \"$@\"", gibibytes << 20), "sh"]);
+        limited.arg(command.get_program()).args(command.get_args());
+        limited.envs(command.get_envs().filter_map(|(name, value)| Some((name, value?))));
+        limited.current_dir(command.get_current_dir().expect("a folder")).output()
+    })
+}
+
+#[test]
+fn a_limited_address_space_gives_the_same_run() {
+    let arguments = "2A::many_elections --replay";
+    let limited = with_address_space(8, &Solution::correct(), arguments).passes();
+    assert_eq!(limited.after("version"), Solution::correct().run(arguments).after("version"));
+}
+
+#[test]
+fn a_run_that_exceeds_the_address_space_names_that_limit() {
+    let greedy = Solution::of_lab_1()
+        .with("kvsrv1/ballast.go", "package kvsrv\nvar ballast = make([]byte, 200<<20)")
+        .edit("kv.mu.Lock()", "kv.mu.Lock(); ballast[0]++");
+    greedy.run("1A::one_client").passes();
+    with_address_space(8, &greedy, "1A::one_client").exits(122).says("`ulimit -v`");
 }
 
 #[test]
