@@ -187,7 +187,7 @@ impl<'a> FailedRun<'a> {
             && !self.evidence.has_wrong_step
         {
             self.tell_findings();
-            self.tell_ended_thread();
+            self.tell_ended_thread(actor);
             self.tell_lost_lock();
         }
     }

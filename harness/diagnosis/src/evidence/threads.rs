@@ -35,8 +35,9 @@ impl<'a> FailedRun<'a> {
     }
 
     /// Reports the first thread of `make` that has ended on a running server. Other threads often
-    /// end because of the first, when their channel closes.
-    pub(super) fn tell_ended_thread(&mut self) {
+    /// end because of the first, when their channel closes. The server that shows the violation,
+    /// the `actor`, comes before the others.
+    pub(super) fn tell_ended_thread(&mut self, actor: Option<Party>) {
         let mut ended = Vec::new();
         for members in &self.notes.groups {
             for server in self.servers(members.group).into_iter().filter(|it| self.is_serving(*it))
@@ -47,12 +48,12 @@ impl<'a> FailedRun<'a> {
                         && thread.waited_since.is_some()
                         && let Some((place, at)) = thread.last_step
                     {
-                        ended.push((at, server, place, &thread.name));
+                        ended.push((Some(server) != actor, at, server, place, &thread.name));
                     }
                 }
             }
         }
-        let Some((at, server, place, name)) = ended.into_iter().min() else { return };
+        let Some((_, at, server, place, name)) = ended.into_iter().min() else { return };
         let text = format!(
             "thread '{name}' of {} has ended; it was last seen at {}",
             self.name(server),
