@@ -181,3 +181,16 @@ fn a_leader_that_survives_its_restart_does_not_block_an_election_of_the_test() {
         .says("a restarted server acts as a leader without an election")
         .lacks("no leader is elected");
 }
+
+/// The next leader would arm that timer again, so only a cut at the right moment shows the bug.
+#[test]
+fn a_deposed_leader_has_no_timer_until_it_hears_from_the_next_one() {
+    let sends = "rf.role != leader && time.Now().After(rf.deadline) {";
+    let stop = "rf.role == leader { rf.mu.Unlock(); rf.mu.Lock()
+        if rf.role != leader { rf.deadline = time.Now().Add(time.Hour) } } else if !rf.stopped &&";
+    Solution::correct()
+        .edit(sends, &format!("{stop} {sends}"))
+        .run("stalled_threads --runs 3")
+        .exits(1)
+        .says("a server that hears from nobody sends no request");
+}

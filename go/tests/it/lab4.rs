@@ -59,6 +59,30 @@ fn a_service_that_moves_no_shard_gets_a_short_answer() {
 }
 
 #[test]
+fn mits_clerk_may_leave_a_group_at_the_refusal_of_server_0() {
+    let file = "shardkv/server.go";
+    Solution::of_lab_4()
+        .edit_in(file, "type Result struct {", "type Result struct {\nWrongGroup bool")
+        .edit_in(file, "if isServed {", "result.WrongGroup = !isServed\nif isServed {")
+        .edit_in("shardkv/clerk.go", "for range servers {", "for _, server := range servers {")
+        .edit_in("shardkv/clerk.go", "servers[c.next%len(servers)]", "server")
+        .edit_in("shardkv/clerk.go", "c.next++", "if result.WrongGroup { break }")
+        .run("snapshot_replaces_shards --runs 8")
+        .passes();
+}
+
+#[test]
+fn a_constructor_may_query_the_controller_but_must_return() {
+    let restore = "kv.restore(disk.ReadSnapshot())";
+    let with = |code: &str| Solution::of_lab_4().edit(restore, &format!("{code}\n{restore}"));
+    with("kv.controller.Query(0)").run("moves_with_snapshots whole_system --runs 2").passes();
+    let wait = "for kv.controller.Query(-1).Num == 0 {}";
+    let waiting = with(wait);
+    let output = waiting.run("4B::join_leave").exits(1).says("a constructor does not return");
+    output.says(&waiting.line_of(wait));
+}
+
+#[test]
 fn a_missed_challenge_does_not_change_the_exit_code() {
     Solution::of_lab_4()
         .edit(
