@@ -11,7 +11,7 @@ use tempfile::TempDir;
 
 use super::description::{Description, Layout, Problem};
 use super::package::Package;
-use super::toolchain::{Toolchain, output};
+use super::toolchain::{Toolchain, output, unless_shortage};
 use crate::error::Error;
 use crate::wasm::Compiler;
 
@@ -38,7 +38,7 @@ impl Builder {
     /// Builds the Go program `prepare` from `sources`. This must use the user's own Go, because
     /// `prepare` reads the packages that this Go compiles, and their format depends on the release.
     pub(crate) fn new(sources: &Path, cache: &Path) -> Result<Self, Error> {
-        let mut go = Toolchain::find()?;
+        let mut go = Toolchain::find().map_err(unless_shortage)?;
         for folder in ["work", "code"].map(|name| cache.join(name)) {
             fs::create_dir_all(&folder).map_err(Error::at(&folder))?;
         }
@@ -47,7 +47,8 @@ impl Builder {
         let mut build = go.command("go");
         build.current_dir(sources).args(["build", "-o"]).arg(&prepare).arg("./prepare");
         output(&mut build).map_err(|why| {
-            Error::toolchain(format!("{} cannot build the lab's own Go code: {why}", go.version))
+            let facts = format!("{} cannot build the lab's own Go code: {why}", go.version);
+            unless_shortage(Error::toolchain(facts))
         })?;
         Ok(Self { go, prepare, cache: cache.to_owned() })
     }
@@ -68,7 +69,7 @@ impl Builder {
         let answer: Result<T, Problem> = output(self.go.command(&self.prepare).args(arguments))
             .and_then(|json| serde_json::from_str(&json).map_err(|error| error.to_string()))
             .map_err(|why| Error::machine(format!("the reader of Go sources has failed: {why}")))?;
-        Ok(answer?)
+        answer.map_err(|problem| unless_shortage(problem.into()))
     }
 
     /// Returns the file with the machine code, and the compiler that produced it. Cached code of

@@ -25,6 +25,18 @@ const SETTINGS: [(&str, &str); 8] = [
     ("GOWORK", "off"),
 ];
 
+/// How Go's tools begin and end a line that says that the machine has run out of something. Their
+/// exit status is the same as for a compile error.
+const CRASH: &str = "fatal error: ";
+const SHORTAGES: [&str; 6] = [
+    "cannot allocate memory",
+    "disk quota exceeded",
+    "no space left on device",
+    "resource temporarily unavailable",
+    "signal: killed",
+    "too many open files",
+];
+
 pub(crate) struct Toolchain {
     /// For example `go1.26.3`.
     pub(crate) version: String,
@@ -105,4 +117,14 @@ pub(super) fn output(command: &mut Command) -> Result<String, String> {
         return Err(format!("{}\n{}", output.status, String::from_utf8_lossy(&output.stderr)));
     }
     Ok(String::from_utf8_lossy(&output.stdout).into_owned())
+}
+
+/// Blames the machine for `error`, if that quotes a tool that could not finish its work.
+pub(super) fn unless_shortage(error: Error) -> Error {
+    let is_shortage =
+        |line: &&str| line.starts_with(CRASH) || SHORTAGES.iter().any(|it| line.ends_with(it));
+    match error.facts.lines().find(is_shortage) {
+        Some(line) => Error::machine(format!("Go's tools cannot run here: {line}")),
+        None => error,
+    }
 }

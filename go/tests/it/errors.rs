@@ -63,10 +63,10 @@ fn a_missing_or_old_go() {
     run().says("go1.19.8 is too old");
 }
 
-fn with_address_space(gibibytes: u64, solution: &Solution, arguments: &str) -> Output {
+fn with_address_space(mebibytes: u64, solution: &Solution, arguments: &str) -> Output {
     solution.run_by(arguments, |command| {
         let mut limited = Command::new("sh");
-        limited.args(["-c", &format!("ulimit -v {} && exec \"$@\"", gibibytes << 20), "sh"]);
+        limited.args(["-c", &format!("ulimit -v {} && exec \"$@\"", mebibytes << 10), "sh"]);
         limited.arg(command.get_program()).args(command.get_args());
         limited.envs(command.get_envs().filter_map(|(name, value)| Some((name, value?))));
         limited.current_dir(command.get_current_dir().expect("a folder")).output()
@@ -76,7 +76,7 @@ fn with_address_space(gibibytes: u64, solution: &Solution, arguments: &str) -> O
 #[test]
 fn a_limited_address_space_gives_the_same_run() {
     let arguments = "2A::many_elections --replay";
-    let limited = with_address_space(8, &Solution::correct(), arguments).passes();
+    let limited = with_address_space(8192, &Solution::correct(), arguments).passes();
     assert_eq!(limited.after("version"), Solution::correct().run(arguments).after("version"));
 }
 
@@ -86,7 +86,29 @@ fn a_run_that_exceeds_the_address_space_names_that_limit() {
         .with("kvsrv1/ballast.go", "package kvsrv\nvar ballast = make([]byte, 200<<20)")
         .edit("kv.mu.Lock()", "kv.mu.Lock(); ballast[0]++");
     greedy.run("1A::one_client").passes();
-    with_address_space(8, &greedy, "1A::one_client").exits(122).says("`ulimit -v`");
+    with_address_space(8192, &greedy, "1A::one_client").exits(122).says("`ulimit -v`");
+}
+
+#[test]
+fn an_address_space_that_is_too_small_for_go_itself_is_named() {
+    with_address_space(300, &Solution::correct(), "2A").exits(122).says("`ulimit -v`");
+}
+
+#[test]
+fn a_compiler_that_runs_out_of_a_resource_is_no_compile_error() {
+    let path = std::env::var("PATH").expect("a PATH");
+    let folder = tempfile::tempdir().expect("a folder");
+    let go = folder.path().join("go");
+    for message in ["fatal error: out of memory", "compile: write a.o: no space left on device"] {
+        let script = format!(
+            "#!/bin/sh\ncase \"$*\" in *solution.wasm*) echo '{message}' >&2; exit 1;; esac\n\
+             PATH='{path}' exec go \"$@\""
+        );
+        fs::write(&go, script).expect("a script");
+        fs::set_permissions(&go, fs::Permissions::from_mode(0o755)).expect("a script");
+        let variables = [("PATH", &*folder.path().to_string_lossy())];
+        Solution::correct().run_with("2A", &variables).exits(122).says(message);
+    }
 }
 
 #[test]
