@@ -4,22 +4,16 @@
 //! They restart no server, because that would repair it. They read no message, so they suit every
 //! design, with or without PreVote. All servers must be voters.
 
-use std::collections::BTreeSet;
-use std::sync::Arc;
 use std::time::Duration;
 
 use lab_rules::{Act, Breach, Violation, seconds, servers};
 use labrt_host::now;
-use parking_lot::Mutex;
 
-use super::group::{Group, GroupKind};
+use super::group::{Group, GroupKind, Senders};
 
 /// The time limit for a request, and for an election. A server may first wait for an earlier call,
 /// which takes up to 7 s.
 const LIMIT: Duration = Duration::from_secs(20);
-
-/// The servers that have sent a request to a peer.
-pub(super) type Senders = Arc<Mutex<BTreeSet<usize>>>;
 
 impl<K: GroupKind> Group<K> {
     /// Returns an empty set, which collects the senders from now on. A tap on the network cannot be

@@ -1,6 +1,7 @@
 //! A group of servers that run one Raft together. This file names the servers, calls them, and
 //! reports their violations. An *incarnation* is a server from one start to its next crash.
 
+use std::collections::BTreeSet;
 use std::ops::{Deref, Range};
 use std::sync::{Arc, OnceLock};
 
@@ -16,7 +17,6 @@ use labrt_host::{Machine, Stalls, now};
 use parking_lot::Mutex;
 
 use super::events::ServerEvent;
-use super::every_server::Senders;
 use super::referee::ServerStatus;
 use super::server::{Incarnation, is_of_harness};
 use super::world::World;
@@ -81,6 +81,9 @@ pub(crate) struct Shared<K: GroupKind> {
     /// Only the checks in `every_server` need it.
     pub(super) senders: OnceLock<Senders>,
 }
+
+/// The servers that have sent a request to a peer.
+pub(super) type Senders = Arc<Mutex<BTreeSet<usize>>>;
 
 pub(crate) struct Slot<S: ?Sized> {
     pub(crate) incarnation: Option<Arc<Incarnation<S>>>,
