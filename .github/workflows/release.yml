@@ -24,7 +24,7 @@ jobs:
       - name: Test the archive with only Go on the PATH
         run: |
           tar xzf target/raftlab-"${GITHUB_REF_NAME#v}"-*.tar.gz -C "$RUNNER_TEMP" --strip-components=1
-          cp -r go/tests/fixtures/src "$RUNNER_TEMP/course"
+          cp -r framework/go/tests/fixtures/src "$RUNNER_TEMP/course"
           cd "$RUNNER_TEMP"
           env -i HOME="$RUNNER_TEMP" PATH="$(go env GOROOT)/bin" ./raftlab go course 2A 3A::basic
       - uses: actions/upload-artifact@v6

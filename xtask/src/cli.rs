@@ -18,7 +18,7 @@ What to run after a change of:
   a command or a sample in the docs  ci manual
   the grader                         ci grader; for the sandbox or the intake, release grader::corpus
   lab 5                              validate lab5
-  serve/                             ci serve, release serve, bench serve
+  framework/serve/                             ci serve, release serve, bench serve
   the runtime                        release platforms";
 
 /// Checks, measures and releases the lab

@@ -23,4 +23,4 @@ mod validate;
 mod workspace;
 
 pub use cli::Task;
-pub use workspace::{copy_project, project_files, share_build, share_build_with_hand_out};
+pub use workspace::{copy_project, project_files, share_build};

@@ -2,7 +2,6 @@
 
 use std::fs;
 use std::path::Path;
-use std::sync::{Mutex, PoisonError};
 
 use anyhow::Result;
 use xshell::{Shell, cmd};
@@ -47,45 +46,7 @@ pub fn copy_project(to: &Path) -> Result<()> {
 /// # Errors
 /// If the project is not built, or a file cannot be copied.
 pub fn share_build(workspace: &Path) -> Result<()> {
-    share(&shell::new()?, workspace)
-}
-
-/// Like `share_build`, for a hand-out. A hand-out has the harness in another folder, so cargo would
-/// not reuse the project's build. This shares the build of another hand-out instead.
-///
-/// # Errors
-/// If the project is not built, or the hand-out does not compile.
-pub fn share_build_with_hand_out(hand_out: &Path) -> Result<()> {
-    static IS_BUILT: Mutex<bool> = Mutex::new(false);
     let sh = shell::new()?;
-    let lab = shell::at(&sh, sh.create_dir("target/built-hand-out")?);
-    let mut is_built = IS_BUILT.lock().unwrap_or_else(PoisonError::into_inner);
-    if !*is_built {
-        build_hand_out(&sh, &lab)?;
-        *is_built = true;
-    }
-    drop(is_built);
-    share(&lab, hand_out)
-}
-
-/// Writes a hand-out into `lab`, and builds all but the students' crates, which differ for each user.
-fn build_hand_out(project: &Shell, lab: &Shell) -> Result<()> {
-    let folder = lab.current_dir();
-    let new = shell::empty_folder(project, "target/new-hand-out")?;
-    cmd!(project, "./grade.sh handout {new}").quiet().ignore_stderr().run()?;
-    if lab.path_exists("target") {
-        fs::rename(folder.join("target"), new.join("target"))?;
-    } else {
-        share(project, &new)?;
-    }
-    fs::remove_dir_all(&folder)?;
-    fs::rename(new, folder)?;
-    Ok(cmd!(lab, "cargo build --quiet -p lab-tests -p grader").quiet().run()?)
-}
-
-/// Copies or links the debug build of `built` into the target folder of `workspace`.
-fn share(built: &Shell, workspace: &Path) -> Result<()> {
-    let sh = built.clone();
     let deps = sh.create_dir(workspace.join("target/debug/deps"))?;
     let mut copied = vec![".fingerprint".to_owned(), "build".to_owned()];
     sh.change_dir("target/debug");

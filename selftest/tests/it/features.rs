@@ -30,6 +30,9 @@ fn all_programs_share_the_build_of_cargo_test() {
     for args in tested.map(|name| ["-p", name, "-enormal,build,dev"]).chain(programs) {
         let mut others = packages(&args);
         others.retain(|line| shared.contains(&name(line)) && !of_cargo_test.contains(line));
-        assert!(others.is_empty(), "{args:?}: give harness/features all features of {others:?}");
+        assert!(
+            others.is_empty(),
+            "{args:?}: give framework/harness/features all features of {others:?}"
+        );
     }
 }

@@ -67,7 +67,10 @@ fn sources(folder: &str) -> Vec<(String, String)> {
 fn the_rules_have_exactly_the_declared_letters() {
     let mut used: Vec<_> = RULES.iter().map(|rule| Letter::of(rule.id).expect(rule.id)).collect();
     used.dedup();
-    assert_eq!(used, LETTERS, "see harness/record/src/letters.rs and harness/rules/src/guide.rs");
+    assert_eq!(
+        used, LETTERS,
+        "see framework/harness/record/src/letters.rs and framework/harness/rules/src/guide.rs"
+    );
 }
 
 #[test]

@@ -7,10 +7,10 @@ use rustc_lexer::TokenKind;
 
 /// The only places that may have `unsafe` code. Each block needs a reason.
 const UNSAFE_ALLOWED: [&str; 12] = [
-    "go/src/wasm/engine.rs",
+    "framework/go/src/wasm/engine.rs",
     // The profiler reads one word of a guest while that runs, which wasmtime has no safe call for.
-    "go/src/wasm/instance.rs",
-    "go/src/wasm/sampler.rs",
+    "framework/go/src/wasm/instance.rs",
+    "framework/go/src/wasm/sampler.rs",
     "labgob/src/byte.rs",
     "labrt/host/src/dispatch.rs",
     "labrt/host/src/engine/",
@@ -18,8 +18,8 @@ const UNSAFE_ALLOWED: [&str; 12] = [
     "labrt/host/src/real/",
     "labrt/host/src/backtraces.rs",
     "labrt/host/benches/",
-    "harness/record/",
-    "grader/src/",
+    "framework/harness/record/",
+    "framework/grader/src/",
 ];
 
 /// Every source of the project with this extension: its path relative to the root, and its text.

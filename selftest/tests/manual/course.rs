@@ -44,7 +44,7 @@ pub(crate) fn grading_with_secret(act: &Act) -> Quote {
 
 /// Gives the hand-out `lab` a built framework, to save the time of its first build.
 pub(crate) fn share_build(lab: &Shell) {
-    xtask::share_build_with_hand_out(&lab.folder).expect("a copy of the build");
+    xtask::share_build(&lab.folder).expect("a copy of the build");
 }
 
 fn points_file() -> Table {

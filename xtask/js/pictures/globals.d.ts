@@ -1,4 +1,4 @@
-// The variables of harness/picture/page/page.js that the checks read inside the page.
+// The variables of framework/harness/picture/page/page.js that the checks read inside the page.
 declare const ROW: number;
 declare const laneNames: string[];
 declare const shown: PictureEvent[];

@@ -9,11 +9,11 @@ use crate::shell;
 
 /// The API listing of the last release. It is deliberately not a snapshot test, so no command can
 /// accept a change.
-const RELEASED: &str = "grader/tests/releases/api.txt";
+const RELEASED: &str = "framework/grader/tests/releases/api.txt";
 
 #[derive(clap::Args)]
 pub(crate) struct Args {
-    /// The commit of a release [default: the list in grader/tests/releases/api.txt]
+    /// The commit of a release [default: the list in framework/grader/tests/releases/api.txt]
     old: Option<String>,
     /// The commit to compare with it [default: the working tree]
     new: Option<String>,

@@ -60,7 +60,7 @@ pub(crate) fn hand_outs(sh: &Shell) -> Result<()> {
             cmd!(lab, "tar -x --touch -f {release}/{archive}.tar.gz").run()?;
         }
         hand_out::update(sh, &lab)?;
-        workspace::share_build_with_hand_out(&folder)?;
+        workspace::share_build(&folder)?;
         passes(&lab, "2A")?;
     }
     Ok(())

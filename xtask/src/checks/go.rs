@@ -9,7 +9,7 @@ use xshell::{Shell, cmd};
 use crate::setup::{NEWEST_GO, OLDEST_GO, Tool};
 use crate::shell::{self, ExitCodes, find, root};
 
-pub(super) const SOLUTION: &str = "go/tests/fixtures/src";
+pub(super) const SOLUTION: &str = "framework/go/tests/fixtures/src";
 
 /// A copy of `sh` that has this release of Go on its PATH.
 pub(crate) fn with_go(sh: &Shell, go: Tool) -> Result<Shell> {
@@ -26,7 +26,7 @@ pub(crate) fn with_go(sh: &Shell, go: Tool) -> Result<Shell> {
 }
 
 pub(crate) fn packages(sh: &Shell) -> Result<()> {
-    let sh = shell::at(&with_go(sh, NEWEST_GO)?, "go");
+    let sh = shell::at(&with_go(sh, NEWEST_GO)?, "framework/go");
     let unformatted = cmd!(sh, "gofmt -l .").read()?;
     ensure!(unformatted.is_empty(), "run `gofmt -w go`; it would change\n{unformatted}");
     cmd!(sh, "go vet ./...").run()?;
@@ -37,7 +37,7 @@ pub(crate) fn packages(sh: &Shell) -> Result<()> {
 }
 
 pub(crate) fn lints(sh: &Shell) -> Result<()> {
-    let sh = shell::at(sh, "go");
+    let sh = shell::at(sh, "framework/go");
     cmd!(sh, "cargo fmt --check").run()?;
     let clippy = cmd!(sh, "cargo clippy --quiet --locked --all-targets -- -D warnings");
     Ok(clippy.env("CARGO_TARGET_DIR", root().join("target/go-lints")).run()?)
@@ -68,14 +68,14 @@ fn target_folder(sh: &Shell) -> Result<PathBuf> {
 }
 
 pub(crate) fn build_runner(sh: &Shell) -> Result<PathBuf> {
-    let sh = shell::at(sh, "go");
+    let sh = shell::at(sh, "framework/go");
     let target = target_folder(&sh)?;
     cmd!(sh, "cargo build --release --locked --target-dir {target}").run()?;
     Ok(target.join("release/raftlab-go"))
 }
 
 pub(crate) fn runner(sh: &Shell) -> Result<()> {
-    let sh = shell::at(&with_go(sh, NEWEST_GO)?, "go");
+    let sh = shell::at(&with_go(sh, NEWEST_GO)?, "framework/go");
     let target = target_folder(&sh)?;
     Ok(cmd!(sh, "cargo test --release --locked --target-dir {target}").run()?)
 }

@@ -27,7 +27,7 @@ pub(crate) fn fresh(sh: &Shell) -> Result<()> {
     build_battery(sh)?;
     let folder = shell::empty_folder(sh, FRESH)?;
     cmd!(sh, "./grade.sh handout {folder} 2A").run()?;
-    workspace::share_build_with_hand_out(&folder)?;
+    workspace::share_build(&folder)?;
     use_as_student(&shell::at(sh, folder))
 }
 
@@ -43,7 +43,7 @@ pub(crate) fn updated(sh: &Shell) -> Result<()> {
     if can_share_the_fresh_build(sh) {
         cmd!(sh, "mv {FRESH}/target {folder}").run()?;
     } else {
-        workspace::share_build_with_hand_out(&folder)?;
+        workspace::share_build(&folder)?;
     }
     use_as_student(&lab)
 }

@@ -8,7 +8,7 @@ use xshell::{Shell, cmd};
 
 use crate::{shell, workspace};
 
-const ARCHIVES: &str = "grader/tests/releases";
+const ARCHIVES: &str = "framework/grader/tests/releases";
 const REFERENCE: &str = "reference.tar.gz";
 
 /// Unpacks the files of a release, and returns their folder.

@@ -14,7 +14,7 @@ fn hand_out(sh: &Shell) -> Result<Shell> {
     let lab = shell::empty_folder(sh, "target/serve")?.join("lab");
     cmd!(sh, "cargo build --quiet -p lab-serve").run()?;
     cmd!(sh, "./grade.sh handout {lab}").run()?;
-    workspace::share_build_with_hand_out(&lab)?;
+    workspace::share_build(&lab)?;
     Ok(shell::at(sh, lab))
 }
 
@@ -75,7 +75,7 @@ pub(crate) fn buggy(sh: &Shell, figures: &mut Figures) -> Result<()> {
 
     let of_skeleton = run_check(&hand_out(sh)?, &[], 1)?;
     find("not implemented yet", &of_skeleton)?;
-    ensure!(!of_skeleton.contains("at serve/src/"), "the backtrace has frames of serve");
+    ensure!(!of_skeleton.contains("at framework/serve/src/"), "the backtrace has frames of serve");
     Ok(())
 }
 

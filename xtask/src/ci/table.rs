@@ -42,7 +42,7 @@ pub(super) const STEPS: &[Step] = &[
     fast("test::tools", "unit tests of xtask, Python and JavaScript", |sh| {
         test(sh, "-p xtask")?;
         cmd!(sh, "python3 -B -m unittest discover -s xtask/python").run()?;
-        let tests = crate::workspace::files(sh, &["harness/*.test.js"])?;
+        let tests = crate::workspace::files(sh, &["framework/harness/*.test.js"])?;
         Ok(cmd!(sh, "node --test {tests...}").run()?)
     }),
     fast("test::real-clock", "part 2A under the real clock", |sh| {
