@@ -27,7 +27,6 @@ jobs:
       matrix:
         include:
           - { steps: term, tools: ci }
-          - { steps: compatibility, tools: ci }
           - { steps: install, tools: ci }
           - { steps: nightly, tools: nightly }
           - { steps: grader, tools: ci }

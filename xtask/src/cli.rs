@@ -5,7 +5,7 @@ use clap::Parser;
 
 use crate::checks::{install, pictures};
 use crate::figures::Figures;
-use crate::{api, bench, book, ci, python, release, setup, shell, validate};
+use crate::{bench, book, ci, python, release, setup, shell, validate};
 
 const WHEN_TO_RUN: &str = "\
 What to run after a change of:
@@ -18,7 +18,7 @@ What to run after a change of:
   a command or a sample in the docs  ci manual
   the grader                         ci grader; for the sandbox or the intake, release grader::corpus
   lab 5                              validate lab5
-  framework/serve/                             ci serve, release serve, bench serve
+  framework/serve/                   ci serve, release serve, bench serve
   the runtime                        release platforms";
 
 /// Checks, measures and releases the lab
@@ -36,8 +36,6 @@ pub enum Task {
     Check,
     /// Run the checks of CI: the fast tier, which every change must pass, or others
     Ci(ci::Args),
-    /// Compare the signatures of the stable items with those of a release
-    Api(api::Args),
     /// Check the battery's verdicts: mutants must fail, and variants and other Rafts must pass
     Validate(validate::Args),
     /// Run every long check, and write the published figures. It resumes after an interruption
@@ -80,7 +78,6 @@ impl Task {
             Task::Setup { toolsets } => toolsets.iter().try_for_each(|it| it.install(sh)),
             Task::Check => ci::check(sh),
             Task::Ci(args) => args.run(sh),
-            Task::Api(args) => args.run(sh),
             Task::Validate(args) => args.run(sh, unpublished),
             Task::Release(args) => args.run(sh),
             Task::Bench(args) => args.run(sh, unpublished),

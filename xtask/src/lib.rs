@@ -4,7 +4,6 @@
 //! command. Only `setup` installs programs. The analysis of reports is in `xtask/python`, and the browser
 //! tests are in `xtask/js`.
 
-mod api;
 mod bench;
 mod book;
 mod cargo;

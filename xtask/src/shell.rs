@@ -73,6 +73,11 @@ pub(crate) fn find<'a>(pattern: &str, text: &'a str) -> Result<&'a str> {
     Ok(found.with_context(|| format!("expected `{pattern}` in\n{}", tail(text)))?.as_str())
 }
 
+/// The code block of a `page` of the manual whose first line is a comment with the name of `file`.
+pub(crate) fn listing<'a>(file: &str, page: &'a str) -> Result<&'a str> {
+    find(&format!(r"(?s)^((?:#|//) {file}\s.*?)^```"), page)
+}
+
 pub(crate) fn tail(text: &str) -> String {
     let lines = Vec::from_iter(text.lines());
     lines[lines.len().saturating_sub(40)..].join("\n")

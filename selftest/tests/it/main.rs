@@ -14,7 +14,6 @@ mod extreme_parameters;
 mod failures;
 mod features;
 mod guide;
-mod hidden;
 mod idle;
 mod kv_failures;
 mod kvsrv;

@@ -1,10 +1,8 @@
-//! Uses a fresh and an updated hand-out like any Rust project: under git, with the usual cargo
-//! commands.
+//! Uses a hand-out like any Rust project: under git, with the usual cargo commands.
 
 use anyhow::{Result, ensure};
 use xshell::{Shell, cmd};
 
-use super::releases;
 use crate::setup::NEXTEST;
 use crate::shell::{self, ExitCodes, edit, find, root};
 use crate::workspace;
@@ -18,40 +16,12 @@ const OWN_TEST: &str = "\n#[test]\nfn my_own_test() {\n    assert_eq!(\"right\",
 const DOC_TEST: &str =
     "\n/// ```\n/// assert_eq!(\"up\", \"down\");\n/// ```\npub fn my_example() {}\n";
 
-const FRAMEWORK: [&str; 7] =
-    ["framework", "labapi", "labgob", "labrpc", "labrt", "tests/src", "tests/extensions"];
-const FRESH: &str = "target/cargo-commands/fresh";
-const UPDATED: &str = "target/cargo-commands/updated";
-
 pub(crate) fn fresh(sh: &Shell) -> Result<()> {
     build_battery(sh)?;
-    let folder = shell::empty_folder(sh, FRESH)?;
+    let folder = shell::empty_folder(sh, "target/cargo-commands")?;
     cmd!(sh, "./grade.sh handout {folder} 2A").run()?;
     workspace::share_build(&folder)?;
     use_as_student(&shell::at(sh, folder))
-}
-
-pub(crate) fn updated(sh: &Shell) -> Result<()> {
-    build_battery(sh)?;
-    let folder = shell::empty_folder(sh, UPDATED)?;
-    let lab = shell::at(sh, &folder);
-    let archive = releases::unpack(sh, "0.7.0")?.join("handout.tar.gz");
-    cmd!(lab, "tar -x --touch -f {archive}").run()?;
-    update(sh, &lab)?;
-    // Prefer the fresh hand-out's build, which includes the results of clippy and rustdoc. It is
-    // valid only if both hand-outs have the same framework.
-    if can_share_the_fresh_build(sh) {
-        cmd!(sh, "mv {FRESH}/target {folder}").run()?;
-    } else {
-        workspace::share_build(&folder)?;
-    }
-    use_as_student(&lab)
-}
-
-fn can_share_the_fresh_build(sh: &Shell) -> bool {
-    let is_same =
-        |folder: &&str| cmd!(sh, "diff -rq {FRESH}/{folder} {UPDATED}/{folder}").output().is_ok();
-    sh.path_exists(format!("{FRESH}/target")) && FRAMEWORK.iter().all(is_same)
 }
 
 pub(crate) fn deadlines(sh: &Shell) -> Result<()> {
@@ -62,14 +32,6 @@ pub(crate) fn deadlines(sh: &Shell) -> Result<()> {
 /// Builds the project's battery, so that a hand-out can reuse the build.
 fn build_battery(sh: &Shell) -> Result<()> {
     Ok(cmd!(sh, "cargo test --quiet --no-run --test battery").run()?)
-}
-
-/// Updates the hand-out `lab` so that it can use the build of a fresh one.
-pub(super) fn update(project: &Shell, lab: &Shell) -> Result<()> {
-    cmd!(project, "./grade.sh handout --update --overwrite").arg(lab.current_dir()).run()?;
-    // The framework's sources equal those of the shared build. Backdate them, so that cargo does
-    // not compile them again.
-    Ok(cmd!(lab, "find {FRAMEWORK...} -type f -exec touch -t 200001010000 '{}' +").run()?)
 }
 
 fn use_as_student(lab: &Shell) -> Result<()> {
@@ -158,7 +120,7 @@ fn passes_each_flag_to_its_tests(lab: &Shell) -> Result<()> {
         find("^battery: virtual clock, seed 7$", &output)?;
         ensure!(!output.contains("WARNING"), "rustdoc warns:\n{output}");
     }
-    let all_flags = "--seed=8 --clock virtual --trials 1 --edition 2025 --in-process --show-output";
+    let all_flags = "--seed=8 --clock virtual --trials 1 --in-process --show-output";
     let output = cmd!(lab, "cargo test 2A --").args(all_flags.split(' ')).read_expecting(&[0])?;
     find("^version framework .*, event hash", &output)?;
     let output = cmd!(lab, "cargo test -p raft -- --sed 7").read_expecting(&[FAILED])?;

@@ -102,7 +102,7 @@ pub(crate) fn archive(sh: &Shell) -> Result<()> {
 /// Builds `target/raftlab-VERSION-TARGET.tar.gz`.
 pub(crate) fn build_archive(sh: &Shell) -> Result<PathBuf> {
     let stage = shell::empty_folder(sh, "target/archive")?;
-    cmd!(sh, "cargo install --locked --path grader --root {stage} --target-dir target --no-track")
+    cmd!(sh, "cargo install --locked --path framework/grader --root {stage} --target-dir target --no-track")
         .run()?;
     let host = cmd!(sh, "rustc --print host-tuple").read()?;
     let name = format!("raftlab-{}-{host}", env!("CARGO_PKG_VERSION"));
@@ -117,18 +117,20 @@ pub(crate) fn build_archive(sh: &Shell) -> Result<PathBuf> {
     Ok(archive)
 }
 
-/// Runs the battery in the project of `docs/your-own-raft.md`. `source` replaces the page's source of
-/// each of the lab's crates.
-fn try_adapter(sh: &Shell, source: &str) -> Result<()> {
-    let project = root();
-    let page = sh.read_file(project.join("docs/your-own-raft.md"))?;
+/// Writes the project that `docs/your-own-raft.md` of `lab` shows. `source` replaces the page's source
+/// of each of the lab's crates.
+pub(super) fn write_adapter(sh: &Shell, lab: &Path, source: &str) -> Result<()> {
+    let page = sh.read_file(lab.join("docs/your-own-raft.md"))?;
     for file in ["Cargo.toml", "tests/battery.rs"] {
-        let block = find(&format!(r"(?s)^((?:#|//) {file}\s.*?)^```"), &page)?;
-        sh.write_file(file, block.replace("git = \"URL\"", source))?;
+        sh.write_file(file, shell::listing(file, &page)?.replace("git = \"URL\"", source))?;
     }
     // The page's example must set the allocator, or no test could measure memory.
     find("global_allocator", &sh.read_file("tests/battery.rs")?)?;
-    cmd!(sh, "cp -r {project}/selftest/independent/timers/src .").run()?;
+    Ok(cmd!(sh, "cp -r {lab}/selftest/independent/timers/src .").run()?)
+}
+
+fn try_adapter(sh: &Shell, source: &str) -> Result<()> {
+    write_adapter(sh, &root(), source)?;
     let output =
         cmd!(sh, "cargo test --quiet --test battery -- 2A 2B 2C 2D").read_expecting(&[0])?;
     println!("{}", find("test result: ok. [1-9].*", &output)?);

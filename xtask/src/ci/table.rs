@@ -4,8 +4,8 @@
 use anyhow::Result;
 use xshell::{Shell, cmd};
 
-use crate::checks::{bans, course, go, hand_out, lint, mutants, pictures, releases};
-use crate::{api, book, implementations, shell, steps};
+use crate::checks::{bans, course, go, hand_out, last_release, lint, mutants, pictures};
+use crate::{book, implementations, shell, steps};
 
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Tier {
@@ -36,7 +36,6 @@ pub(super) const STEPS: &[Step] = &[
     fast("lint::clippy", "clippy, on all targets", lint::clippy),
     fast("lint::bans", "clippy reports each entry of clippy.toml", bans::check),
     fast("lint::docs", "rustdoc has no warning", lint::docs),
-    fast("lint::api", "the stable items have their released signatures", api::check),
     fast("lint::workflows", "actionlint", lint::workflows),
     fast("test::cargo", "`cargo test`: unit tests and the battery", |sh| test(sh, "")),
     fast("test::tools", "unit tests of xtask, Python and JavaScript", |sh| {
@@ -65,21 +64,18 @@ pub(super) const STEPS: &[Step] = &[
         pictures::samples(sh)
     }),
     fast("selftest::mutants", "the battery catches a mutant each of labs 1 to 4", mutants::sample),
-    fast("selftest::rules", "the house rules, and the hidden tests of releases", |sh| {
-        test(sh, "-p lab-selftest --test it -- tidy:: walls:: hidden::")
+    fast("selftest::rules", "the house rules, and the walls between crates", |sh| {
+        test(sh, "-p lab-selftest --test it -- tidy:: walls::")
     }),
     slow("selftest::battery", "the tests of the battery itself", |sh| {
         test(sh, "-p lab-selftest --test it --test as_battery")
     }),
-    slow("selftest::builds", "reports about mutants, and rewritten submissions", |sh| {
+    slow("selftest::builds", "reports about mutants and submissions", |sh| {
         test(sh, "-p lab-selftest --test builds")
     }),
     slow("solutions::cargo", "the usual cargo commands in a staged hand-out", hand_out::fresh),
-    slow("solutions::updated", "the same in an updated hand-out", hand_out::updated),
     slow("solutions::handout", "unfinished solutions pass their deadlines", hand_out::deadlines),
-    fast("solutions::newest", "the last release's reference passes", releases::newest_reference),
-    slow("solutions::released", "each earlier one passes", releases::earlier_references),
-    slow("solutions::released-tests", "each release's tests still work", releases::tests),
+    fast("solutions::last-release", "programs written for it still work", last_release::check),
     slow("solutions::other-raft", "one other Raft passes one seed", implementations::first_raft),
     slow("solutions::other-rafts", "the remaining ones do", implementations::remaining_rafts),
     fast("go::packages", "gofmt, go vet, and the tests of the Go packages", go::packages),
@@ -93,15 +89,8 @@ pub(super) const STEPS: &[Step] = &[
 ];
 
 /// The steps of `cargo xtask check`.
-pub(super) const BEFORE_COMMIT: [&str; 7] = [
-    "lint::format",
-    "lint::scripts",
-    "lint::clippy",
-    "lint::docs",
-    "lint::api",
-    "test::cargo",
-    "test::tools",
-];
+pub(super) const BEFORE_COMMIT: [&str; 6] =
+    ["lint::format", "lint::scripts", "lint::clippy", "lint::docs", "test::cargo", "test::tools"];
 
 fn test(sh: &Shell, arguments: &str) -> Result<()> {
     Ok(cmd!(sh, "cargo test").args(arguments.split_whitespace()).run()?)

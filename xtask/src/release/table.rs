@@ -3,10 +3,7 @@
 use anyhow::Result;
 use xshell::{Shell, cmd};
 
-use crate::checks::{
-    compatibility, course, install, killed, lab5, mutants, nightly, pictures, platforms, releases,
-    serve,
-};
+use crate::checks::{course, install, killed, lab5, mutants, nightly, pictures, platforms, serve};
 use crate::figures::Figures;
 use crate::results::StressLog;
 use crate::shell::{self, ExitCodes};
@@ -39,13 +36,6 @@ pub(super) const STEPS: &[Step] = &[
         let test = cmd!(sh, "cargo test -p lab-selftest --test manual a_term");
         Ok(test.env("LAB_FULL_TERM", "1").run()?)
     }),
-    check("compatibility::adapters", "each release's adapters pass", compatibility::adapters),
-    check(
-        "compatibility::hand-outs",
-        "its hand-out works after an update",
-        compatibility::hand_outs,
-    ),
-    check("compatibility::lab5", "its solution of lab 5 gets all points", compatibility::lab5),
     check("install::program", "cargo install --git, then a grading", install::program),
     check("install::archive", "the same with the archive, and Go without Rust", install::archive),
     check("install::adapter", "the battery as a git dependency", install::adapter),
@@ -59,11 +49,6 @@ pub(super) const STEPS: &[Step] = &[
     check("grader::corpus", "all hostile submissions", |sh| {
         Ok(cmd!(sh, "cargo run -p grader --example corpus").run()?)
     }),
-    check(
-        "grader::released",
-        "each release's reference passes with all optimisation",
-        releases::optimised_references,
-    ),
     check("grader::course", "a class has the same scores in two shards", course::check),
     check("grader::killed", "a grading survives 20 kills", killed::check),
     check("grader::overload", "overload may leave runs inconclusive, but fails none", |sh| {
