@@ -24,24 +24,6 @@ impl Encoder {
         Self::default()
     }
 
-    /// Creates an encoder whose empty buffer has room for `capacity_bytes`.
-    pub fn with_capacity(capacity_bytes: usize) -> Self {
-        Self::appending_to(Vec::with_capacity(capacity_bytes))
-    }
-
-    /// Creates an encoder that keeps the bytes of `buffer`, and writes after them.
-    ///
-    /// ```
-    /// let mut encoder = labgob::Encoder::appending_to(labgob::to_bytes(&1_u64)?);
-    /// encoder.encode(&2_u64)?;
-    /// let mut decoder = labgob::Decoder::new(encoder.as_bytes());
-    /// assert_eq!([decoder.decode::<u64>()?, decoder.decode()?], [1, 2]);
-    /// # Ok::<(), Box<dyn std::error::Error>>(())
-    /// ```
-    pub fn appending_to(buffer: Vec<u8>) -> Self {
-        Self { bytes: buffer, values: Vec::new() }
-    }
-
     /// Appends one value.
     ///
     /// # Errors

@@ -74,4 +74,4 @@ pub use encode_error::{EncodeError, EncodeErrorKind};
 pub use encoder::{Encoder, to_bytes};
 pub use item::MAX_DEPTH;
 pub use parts::{Elements, Fields};
-pub use value::{Raw, Value};
+pub use value::Value;

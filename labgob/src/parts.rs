@@ -46,27 +46,6 @@ impl<'a> Elements<'a> {
         Some(Self { rest, left })
     }
 
-    /// Calls `show` with each field of the next element. This reads the element once; `next`
-    /// followed by [`Value::fields`] reads it twice.
-    ///
-    /// Returns `None` at the end, and otherwise whether the element was a complete struct. If it
-    /// was not, no element follows.
-    #[inline]
-    pub fn next_fields(&mut self, mut show: impl FnMut(&'a [u8], Value<'a>)) -> Option<bool> {
-        self.left = self.left.checked_sub(1)?;
-        if let Some(mut fields) = Fields::of(self.rest) {
-            for (name, value) in &mut fields {
-                show(name, value);
-            }
-            if fields.left == 0 {
-                self.rest = fields.rest;
-                return Some(true);
-            }
-        }
-        self.left = 0;
-        Some(false)
-    }
-
     /// How many elements are left, if the bytes are not damaged. Reads none of them.
     pub fn len(&self) -> usize {
         self.left

@@ -6,9 +6,6 @@ use crate::item::{Item, value_bytes};
 use crate::parts::{Elements, Fields};
 use crate::{DecodeError, Decoder, from_bytes};
 
-/// Another name for [`Value`].
-pub type Raw<'a> = Value<'a>;
-
 /// An encoded value, which you read by the names of its fields, without knowing its type.
 ///
 /// The battery reads the messages of a submission this way. Nothing is decoded before you ask for
@@ -148,18 +145,6 @@ impl<'a> Value<'a> {
     #[inline(always)]
     fn item(self) -> Option<Item<'a>> {
         Item::read(&mut { self.bytes })
-    }
-}
-
-impl<'a> Value<'a> {
-    /// Another name for [`Value::new`].
-    pub fn of(bytes: &'a [u8]) -> Self {
-        Self::new(bytes)
-    }
-
-    /// Another name for [`Value::bytes`].
-    pub fn encoded(self) -> &'a [u8] {
-        self.bytes
     }
 
     /// The only value of `bytes`. Unlike [`Value::new`], this checks the bytes.

@@ -48,8 +48,6 @@ use lab_harness::Battery;
 use labrt_host::RunConfig;
 
 pub use battery::TESTS;
-/// The former name of [`Act`].
-pub use lab_harness::rules::Act as Deed;
 pub use lab_harness::rules::{Act, Breach, RULES, Rule, Violation, rule};
 pub use lab_harness::{
     CountingAllocator, StudentCrate, Submission, Test, TestRun, Verdict, linearizability,

@@ -112,6 +112,10 @@ mod tests {
     #[test]
     fn the_help_that_needs_no_build_is_current() {
         let help = Cli::command().render_long_help().to_string();
-        assert_eq!(help, include_str!("../help.txt"), "write the output of --help to framework/go/help.txt");
+        assert_eq!(
+            help,
+            include_str!("../help.txt"),
+            "write the output of --help to framework/go/help.txt"
+        );
     }
 }

@@ -23,8 +23,6 @@ mod runner;
 mod test;
 
 pub use cluster::{StudentCrate, Submission};
-/// The former name of [`GroupIndex`].
-pub use lab_messages::GroupIndex as GroupId;
 pub use lab_messages::{GroupIndex, Party, ServerId};
 #[doc(inline)]
 pub use lab_random as random;

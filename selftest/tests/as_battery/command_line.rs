@@ -15,7 +15,6 @@ use labrt::channel::Sender;
 use libtest_mimic::Trial;
 
 use crate::SUBMISSION;
-use crate::broken_kv::{self, Clerk, NoRaft, Server, Stale};
 use crate::idle::{Behaviour, submission};
 
 /// Runs the battery with the submission of this name, if this file has it.
@@ -25,7 +24,6 @@ pub(crate) fn battery_of(submission_name: &str) -> Option<ExitCode> {
         "exits" => submission::<ActsWhenAsked<Exit>>(),
         "aborts" => submission::<ActsWhenAsked<Abort>>(),
         "forges" => submission::<ActsWhenAsked<Forge>>(),
-        "stale" => broken_kv::submission::<NoRaft>().with_kv::<Server<Stale>, Clerk>(),
         "idle" => submission::<ActsWhenAsked<Nothing>>(),
         "unwritten" => submission::<ActsWhenAsked<Todo>>(),
         "panics" => submission::<ActsWhenAsked<Panic>>(),
@@ -66,7 +64,6 @@ pub(crate) fn trials() -> Vec<Trial> {
         the_numbers_are_explained_once,
         a_part_that_does_not_exist_is_named,
         an_unknown_flag_is_refused_with_the_command_for_help,
-        the_evidence_file_of_0_1_0_is_written_for_one_failed_test,
         a_submission_that_exits_does_not_pass,
         a_submission_that_aborts_is_contained,
     ]
@@ -407,27 +404,6 @@ fn an_unknown_flag_is_refused_with_the_command_for_help() {
     let ran = battery("reference", &["--sed", "7"]).run();
     ran.refuses("'--sed' found\nrun     cargo test --test battery -- --help");
     battery("reference", &["--help"]).run().ends_with(0).says("--seed <N>");
-    battery("reference", &["initial_election", "--edition", "2025"]).run().ends_with(0);
-}
-
-fn the_evidence_file_of_0_1_0_is_written_for_one_failed_test() {
-    let file = concat!(env!("CARGO_TARGET_TMPDIR"), "/evidence.json");
-    let run =
-        |submission, test| battery(submission, &[test, "--seed", "1", "--evidence", file]).run();
-    run("stale", "3X::hot_key").ends_with(101).says("the evidence is in");
-    let text = std::fs::read_to_string(file).expect("the file");
-    let history: serde_json::Value = serde_json::from_str(&text).expect("JSON");
-    let operation = |index: &serde_json::Value| {
-        &history["operations"][index.as_u64().expect("an index") as usize]
-    };
-    let first = operation(&history["order"][0]);
-    let blocked = operation(&history["blocked"]);
-    assert!(first["place"] == 0 && blocked["place"].is_null(), "{text}");
-    assert!(first["call_ns"].as_u64() < blocked["return_ns"].as_u64(), "{text}");
-
-    run("reference", "2A").refuses("one test at a time");
-    run("reference", "initial_election").ends_with(0);
-    assert!(File::open(file).is_err(), "a pass leaves no evidence of an earlier run");
 }
 
 fn a_submission_that_exits_does_not_pass() {

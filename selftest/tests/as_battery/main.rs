@@ -6,9 +6,6 @@
 #[allow(dead_code, unused_imports, reason = "some of the broken Rafts are enough here")]
 #[path = "../it/broken/mod.rs"]
 mod broken;
-#[allow(dead_code, unused_imports, reason = "one of the broken services is enough here")]
-#[path = "../it/broken_kv/mod.rs"]
-mod broken_kv;
 mod busy_loop;
 mod command_line;
 #[path = "../it/idle.rs"]

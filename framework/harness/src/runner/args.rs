@@ -3,7 +3,6 @@
 
 use std::ffi::OsString;
 use std::num::NonZeroU32;
-use std::path::PathBuf;
 
 use clap::Parser;
 use lab_record::Clock;
@@ -36,12 +35,6 @@ pub(super) struct Args {
     /// Rust's own harness knows this spelling of `--nocapture`, too.
     #[arg(long)]
     no_capture: bool,
-    /// Scripts for release 0.1.0 may pass this. It has no effect: the tests have one edition.
-    #[arg(long = "edition")]
-    _edition: Option<String>,
-    /// For scripts of that release, too. The picture has the same history.
-    #[arg(long)]
-    pub(super) evidence: Option<PathBuf>,
 }
 
 /// Why no test is run.

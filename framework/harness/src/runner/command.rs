@@ -14,7 +14,7 @@ use super::process::{NOT_PASSED, PASSED};
 use super::replay::STEPS_WITH_STATE_MAX;
 use super::series::SEED_LIMIT;
 use super::trial::{Runner, config};
-use super::{evidence_file, folders, picture, process, suite};
+use super::{folders, picture, process, suite};
 use crate::logging;
 use crate::test::{Battery, Test};
 
@@ -49,11 +49,7 @@ pub fn main(battery: Battery<'_>, submission: Submission) -> ExitCode {
         list(battery, &args, submission);
         return ExitCode::from(PASSED);
     }
-    if args.evidence.is_some() && selected(battery, &args, submission).count() != 1 {
-        eprintln!("error[usage]: --evidence takes one test at a time: name it, and add --exact");
-        return ExitCode::from(USAGE);
-    }
-    let has_passed = if args.in_process || args.evidence.is_some() {
+    let has_passed = if args.in_process {
         run_here(battery, &args, submission, replay)
     } else {
         if args.is_pretty() {
@@ -108,11 +104,6 @@ fn run_here(battery: Battery<'_>, args: &Args, submission: Submission, replay: R
                 Clock::Real => String::new(),
             };
             println!("version framework {}{hash}", env!("CARGO_PKG_VERSION"));
-        }
-        if let Some(file) = &args.evidence
-            && let Err(error) = evidence_file::write(file, run.evidence.as_ref())
-        {
-            println!("note    no evidence could be written to {}: {error}", file.display());
         }
         // Send the result first, because the process may die while it records the picture.
         if args.as_child {

@@ -7,7 +7,6 @@
 mod args;
 mod closing_line;
 mod command;
-mod evidence_file;
 mod failure;
 mod folders;
 mod minor;

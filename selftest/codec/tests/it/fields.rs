@@ -2,8 +2,10 @@
 
 use std::collections::VecDeque;
 
-use labgob::{Value, to_bytes};
+use labgob::{Encoder, Value, to_bytes};
 use serde::Serialize;
+
+use super::common::{Entry, Tree};
 
 #[test]
 fn a_field_can_have_a_long_name() {
@@ -36,4 +38,21 @@ fn a_value_is_only_read_as_its_own_kind() {
     assert_eq!(read(vec![1_u8, 200]), (None, None, Some(vec![1, 200])));
     assert_eq!(read(Vec::<u8>::new()), (None, None, Some(vec![])));
     assert_eq!(read(VecDeque::from([1_u8, 200])), (None, None, Some(vec![1, 200])));
+}
+
+#[test]
+fn saved_values_are_read_without_their_types() {
+    let mut encoder = Encoder::new();
+    encoder.encode(&-3).expect("a number");
+    encoder.encode(&Some("x")).expect("a string");
+    encoder.encode(&Tree::Pair(Box::new(Tree::Leaf), 2)).expect("a tree");
+    encoder.encode(&[Entry { term: 1, command: vec![7; 3] }]).expect("a log");
+    let values = Value::parse_all(encoder.as_bytes()).expect("four values");
+    assert_eq!(values[0].as_i64(), Some(-3));
+    assert_eq!(values[1].as_option().flatten().and_then(Value::as_str), Some("x"));
+    assert_eq!(values[2].variant(), Some("Pair"));
+    assert_eq!(values[3].as_seq().map(|entries| entries.len()), Some(1));
+    let lines: Vec<_> = values.iter().map(Value::to_string).collect();
+    assert_eq!(lines, ["-3", "\"x\"", "{Pair: [\"Leaf\", 2]}", "[{term: 1, command: <3 bytes>}]"]);
+    Value::parse(encoder.as_bytes()).expect_err("there is more than one");
 }

@@ -4,8 +4,8 @@
 
 mod buffered;
 mod common;
+mod errors;
 mod fields;
-mod released;
 mod round_trip;
 mod saved_values;
 mod wrong_bytes;

@@ -131,11 +131,6 @@ impl World {
         self.referee.remark(note);
     }
 
-    /// The former name of [`remark`](Self::remark).
-    pub fn warn(&self, note: String) {
-        self.remark(note);
-    }
-
     /// Notes that this scenario now provokes a violation of `rule`, for example by stalling threads.
     pub fn suspect(&self, rule: &'static str) {
         self.referee.note(|notes| notes.suspect = Some(rule));

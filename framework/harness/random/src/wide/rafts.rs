@@ -88,7 +88,7 @@ impl RaftSubject {
         Self { cluster, snapshots, lag, stop: Flag::default(), large_count: 0, given_count: 0 }
     }
 
-    /// Runs one trial of this kind. The released tests of lab 5 call it by this name.
+    /// Runs one trial of this kind.
     pub fn play(&mut self, lab: &Lab, trial: Trial, interlude: Interlude<'_, Self>) {
         trial.size(lab, &SIZE);
         trial.run_with(lab, self, interlude);

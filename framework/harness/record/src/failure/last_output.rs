@@ -41,9 +41,4 @@ impl Failure {
         self.facts = lines.take(LINES_MAX).map(fact).collect();
         before.rfind("seed ")
     }
-
-    /// The name that [`take_last_output`](Self::take_last_output) has in release 0.7.0.
-    pub fn take_last_words(&mut self, output: &str) -> Option<usize> {
-        self.take_last_output(output)
-    }
 }

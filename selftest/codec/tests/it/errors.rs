@@ -1,8 +1,8 @@
-//! Programs that were written for the first release keep working.
+//! Which types can read a value, and the kind and place of each error.
 
 use std::collections::VecDeque;
 
-use labgob::{DecodeErrorKind, Decoder, EncodeErrorKind, Encoder, MAX_DEPTH, Raw, Value};
+use labgob::{DecodeErrorKind, Decoder, EncodeErrorKind, Encoder, MAX_DEPTH, Value};
 use labgob::{from_bytes, to_bytes};
 use serde::ser::{SerializeSeq, Serializer};
 use serde::{Deserialize, Serialize};
@@ -10,32 +10,9 @@ use serde::{Deserialize, Serialize};
 use super::common::{Entry, Tree};
 
 fn saved<T: Serialize + ?Sized>(value: &T) -> Vec<u8> {
-    let mut encoder = Encoder::with_capacity(16);
+    let mut encoder = Encoder::new();
     encoder.encode(value).expect("it can be encoded");
     encoder.finish()
-}
-
-/// The first reference solution cut its buffer after an entry, and went on there.
-#[test]
-fn an_encoder_goes_on_after_a_buffer_that_was_cut() {
-    let mut encoder = Encoder::new();
-    encoder.encode(&Some((&1_u64, &vec![1_u8]))).expect("an entry");
-    encoder.encode(&Some((&1_u64, &vec![2_u8]))).expect("an entry");
-    let end = encoder.as_bytes().len();
-    encoder.encode(&7_u64).expect("a term");
-    let mut bytes = encoder.finish();
-    bytes.truncate(end);
-
-    let mut encoder = Encoder::appending_to(bytes);
-    encoder.encode("removed again").expect("a string");
-    encoder.truncate(0);
-    encoder.encode(&None::<(u64, Vec<u8>)>).expect("the end of the log");
-    let mut decoder = Decoder::new(encoder.as_bytes());
-    assert_eq!(decoder.decode(), Ok(Some((1_u64, vec![1_u8]))));
-    assert_eq!(decoder.decode(), Ok(Some((1_u64, vec![2_u8]))));
-    assert_eq!((decoder.position(), decoder.is_at_end()), (end, false));
-    assert_eq!(decoder.decode(), Ok(None::<(u64, Vec<u8>)>));
-    assert!(decoder.is_at_end());
 }
 
 #[test]
@@ -157,34 +134,4 @@ fn an_encode_error_has_its_kind_and_its_place() {
     let error = encoder.encode(&Log { entries: vec![None, Some(Short)] }).expect_err("too short");
     let kind = EncodeErrorKind::WrongLength { announced: 2, written: 0 };
     assert_eq!((error.value(), error.path(), error.kind()), (2, "entries[1]", &kind));
-}
-
-#[test]
-fn saved_values_are_read_without_their_types() {
-    let mut encoder = Encoder::new();
-    encoder.encode(&-3).expect("a number");
-    encoder.encode(&Some("x")).expect("a string");
-    encoder.encode(&Tree::Pair(Box::new(Tree::Leaf), 2)).expect("a tree");
-    encoder.encode(&[Entry { term: 1, command: vec![7; 3] }]).expect("a log");
-    let values = Value::parse_all(encoder.as_bytes()).expect("four values");
-    assert_eq!(values[0].as_i64(), Some(-3));
-    assert_eq!(values[1].as_option().flatten().and_then(Value::as_str), Some("x"));
-    assert_eq!(values[2].variant(), Some("Pair"));
-    assert_eq!(values[3].as_seq().map(|entries| entries.len()), Some(1));
-    let lines: Vec<_> = values.iter().map(Value::to_string).collect();
-    assert_eq!(lines, ["-3", "\"x\"", "{Pair: [\"Leaf\", 2]}", "[{term: 1, command: <3 bytes>}]"]);
-    Value::parse(encoder.as_bytes()).expect_err("there is more than one");
-}
-
-#[test]
-fn the_fields_of_elements_are_read_in_one_pass() {
-    let bytes = to_bytes(&(Entry { term: 4, command: vec![] }, 7, 8)).expect("a tuple");
-    assert_eq!(Raw::of(&bytes).encoded(), bytes);
-    let mut elements = Raw::of(&bytes).elements().expect("a sequence");
-    let mut seen = Vec::new();
-    assert_eq!(elements.len(), 3);
-    assert_eq!(elements.next_fields(|name, value| seen.push((name, value.as_u64()))), Some(true));
-    assert_eq!(seen, [(&b"term"[..], Some(4)), (&b"command"[..], None)]);
-    assert_eq!(elements.next_fields(|_, _| ()), Some(false), "7 is no struct");
-    assert_eq!(elements.next_fields(|_, _| ()), None, "nothing follows");
 }
