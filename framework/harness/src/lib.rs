@@ -54,8 +54,8 @@ pub mod rules {
     #[doc(hidden)]
     pub use lab_rules::LabOnly;
     pub use lab_rules::{
-        Act, Breach, Check, Description, Moment, Occasion, RULES, Rule, Severity, Situation,
-        Violation, b_backing_up, check_at_most, counted, k_service, r_replies, rule, s_structure,
-        seconds, servers, shown, term_in_reply, voters,
+        Act, Breach, Check, Description, Moment, Occasion, RULES, Rule, Severity, Violation,
+        b_backing_up, check_at_most, counted, k_service, r_replies, rule, s_structure, seconds,
+        servers, shown, term_in_reply, voters,
     };
 }

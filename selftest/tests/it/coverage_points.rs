@@ -99,8 +99,59 @@ fn assert_reaches(scenario: fn(&Lab), trials: u32, floors: &[(&[Circumstance], u
     let coverage = measure(scenario, trials);
     for (situation, floor) in floors {
         let count = count(&coverage, situation);
+        eprintln!("XX {count} {floor} {situation:?}");
         assert!(*floor <= count, "{count} of {trials} trials reach {situation:?}");
     }
+}
+
+fn scenario_of(name: &str) -> fn(&Lab) {
+    TESTS.iter().find(|test| test.name == name).expect("a test of the table").scenario
+}
+
+#[test]
+fn clusters_reach_the_rare_states_of_raft() {
+    assert_reaches(
+        scenario_of("2R::faults_with_snapshots"),
+        100,
+        &[
+            (&[Leads, LeadsAgain], 50),
+            (&[VoteRequest, Deposed], 3),
+            (&[OldReply, Stands], 2),
+            (&[OldReply, LeadsAgain], 2),
+            (&[Reply, LeadsWithoutCommit, UncommittedOfOldTerm], 15),
+            (&[Entries, UncommittedOfOldTerm], 25),
+            (&[OldRequest, Follows], 30),
+            (&[Entries, Installed], 5),
+            (&[Snapshot, UncommittedOfOldTerm], 15),
+            (&[Restarted, RecentSnapshot], 40),
+        ],
+    );
+}
+
+#[test]
+fn scripted_peers_reach_the_rare_states_of_a_follower() {
+    assert_reaches(
+        scenario_of("2R::scripted_with_snapshots"),
+        100,
+        &[
+            (&[VoteRequest, Restarted], 20),
+            (&[OldRequest, Follows], 70),
+            (&[Entries, Installed], 50),
+        ],
+    );
+}
+
+#[test]
+fn clients_reach_the_rare_states_of_a_service() {
+    assert_reaches(
+        scenario_of("3R::faults"),
+        100,
+        &[
+            (&[LeadsAgain, Uncommitted, Writers], 2),
+            (&[ClientRequest, LeadsInVain], 20),
+            (&[RepeatedRequest, Leads], 8),
+        ],
+    );
 }
 
 #[test]

@@ -1,9 +1,8 @@
-//! Randomized tests reach rare coverage points, and their failures are shrunk and can be repeated.
+//! The failure of a randomized test is shrunk, and can be repeated.
 
 use lab_harness::Approach;
 use lab_harness::cluster::Lab;
-use lab_harness::rules::Situation::{self, *};
-use lab_tests::{Breach, Submission, TESTS, Test, TestRun, Verdict, run_test};
+use lab_tests::{Breach, Submission, Test, TestRun, Verdict, run_test};
 use labrt_host::RunConfig;
 
 const TRIALS: u32 = 100;
@@ -12,51 +11,6 @@ fn run(test: Test, trials: u32, seed: u64) -> TestRun {
     let reference = Submission::of::<raft::Raft>().with_kv::<kvraft::KvServer, kvraft::Clerk>();
     let test = test.with_approach(Approach::Random { trials });
     run_test(&test, reference, &RunConfig::virtual_time(seed))
-}
-
-/// Checks that each coverage point occurs in at least as many of the reference's hundred trials as
-/// `floors` demands.
-#[track_caller]
-fn assert_reaches(name: &str, floors: &[(Situation, u32)]) {
-    let test = TESTS.iter().find(|test| test.name == name).expect("a test of the table");
-    let run = run(*test, TRIALS, 1);
-    assert_eq!(run.verdict, Verdict::Pass, "{}", run.text);
-    for (situation, floor) in floors {
-        let count = run.situations.get(situation).copied().unwrap_or_default();
-        assert!(*floor <= count, "{name} reaches {situation:?} in {count} of {TRIALS} trials");
-    }
-}
-
-#[test]
-fn clusters_reach_the_rare_situations_of_raft() {
-    assert_reaches(
-        "2R::faults_with_snapshots",
-        &[
-            (LeadsAgain, 50),
-            (VoteInKnownTerm, 3),
-            (LateVote, 2),
-            (LateAcknowledgement, 2),
-            (OldEntryOnMajority, 15),
-            (EntryReplaced, 25),
-            (RequestOfFormerLeader, 30),
-            (RequestBehindSnapshot, 5),
-            (SnapshotOverConflict, 15),
-            (RestartWithSnapshot, 40),
-        ],
-    );
-}
-
-#[test]
-fn scripted_peers_reach_the_rare_situations_of_a_follower() {
-    let floors = [(VoteInKnownTerm, 20), (RequestOfFormerLeader, 70), (RequestBehindSnapshot, 50)];
-    assert_reaches("2R::scripted_with_snapshots", &floors);
-}
-
-#[test]
-fn clients_reach_the_rare_situations_of_a_service() {
-    let floors =
-        [(LeadsAgainWhileHandlerWaits, 2), (ClientAtFormerLeader, 20), (RepeatedClientRequest, 8)];
-    assert_reaches("3R::faults", &floors);
 }
 
 /// A scenario of forty steps. If it takes both step 7 and step 23, it fails in one trial of four.

@@ -311,12 +311,9 @@ impl WatchedCluster {
                 }
             }
             (Stage::RequestDispatched | Stage::DuplicateDispatched, None, Some(to)) => {
-                known.client_called(to.server, number, event.stage == Stage::DuplicateDispatched);
+                known.client_called(to.server);
             }
-            (Stage::ReplySent, from, Some(to)) => {
-                if from.is_none() {
-                    known.client_answered(to.server, number);
-                }
+            (Stage::ReplySent, _, Some(to)) => {
                 let check = known.replied(to, number, || transit.reply());
                 known.coverage.inspect(message.bytes());
                 return check;

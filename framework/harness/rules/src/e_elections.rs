@@ -4,7 +4,9 @@ use lab_messages::EntryId;
 
 use crate::breach::{Rule, breaches, r};
 use crate::claims::TOLD;
-use crate::observations::{Binding, LateReply, Leader, Observations, OpenCall, ServerIncarnation};
+use crate::observations::{
+    Binding, LateReply, Leader, Observations, Occasion, OpenCall, ServerIncarnation,
+};
 use crate::{Breach, Check, Moment, Violation, before_crash, seconds, servers};
 
 #[rustfmt::skip]
@@ -291,7 +293,7 @@ impl Observations {
             return Ok(());
         }
         if self.elections.leader(term).is_none() {
-            self.note_new_leader(who.server, term);
+            self.occasions.notice(Occasion::NewLeader, who.server);
         }
         // If the voters change, any number of votes can be enough, and a single voter asks for none.
         let at = self.at;

@@ -69,9 +69,7 @@ pub use k_wrong_read::{ONE_ORDER, wrong_read};
 pub use lab_only::LabOnly;
 pub use lab_record::{counted, seconds};
 pub(crate) use observations::{KnownState, LateReply};
-pub use observations::{
-    Observations, Occasion, ServerIncarnation, ShownState, Situation, SnapshotSource,
-};
+pub use observations::{Observations, Occasion, ServerIncarnation, ShownState, SnapshotSource};
 pub use proposals::Proposals;
 pub use quorum::Quorum;
 pub use role::Role;

@@ -116,9 +116,6 @@ fn join(earlier: TestRun, later: TestRun) -> TestRun {
     all.event_hash = all.event_hash.rotate_left(1) ^ later.event_hash;
     all.steps += later.steps;
     all.levels.extend(later.levels);
-    for (situation, count) in later.situations {
-        *all.situations.entry(situation).or_default() += count;
-    }
     later.typed_notes.into_iter().for_each(|note| all.add_new_note(note));
     all
 }

@@ -1,6 +1,6 @@
 //! Runs a scenario once in this process, and decides its verdict.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use lab_cluster::{
@@ -11,7 +11,7 @@ use lab_diagnosis::{Diagnosis, RuleId, Run};
 use lab_history::Evidence;
 use lab_record::coverage::Coverage;
 use lab_record::{Clock, Figures, Note, OWN_THREADS_MIN, Outcome as Verdict, Overload};
-use lab_rules::{Breach, Situation, Violation};
+use lab_rules::{Breach, Violation};
 use lab_trace::{Prints, Selection, Trace};
 use labrt_host::{Failure, FailureKind, LockWatch, Outcome, RunConfig, run};
 
@@ -35,9 +35,6 @@ pub struct TestRun {
     pub guesses: Vec<&'static str>,
     /// The violations that did not fail this test.
     pub warnings: Vec<Violation>,
-    /// The rare coverage points that the run reached, each with the number of trials that reached
-    /// it.
-    pub situations: BTreeMap<Situation, u32>,
     /// The combinatorial coverage points that its trials have reached, if its test measures them.
     pub coverage: Option<Coverage>,
     /// The parameters that its trials have used, each by its name and with the level of its value.
@@ -284,7 +281,6 @@ impl Runner<'_> {
             typed_notes,
             text: closing_line(&seen),
             warnings: seen.warnings.clone(),
-            situations: seen.situations.iter().map(|situation| (*situation, 1)).collect(),
             levels: seen.dimensions.used.iter().map(|(it, level)| (it.name, *level)).collect(),
             lateness: overload,
             has_missed: seen.has_missed,

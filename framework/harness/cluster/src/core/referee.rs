@@ -1,7 +1,7 @@
 //! Collects the results of a run: the first violation, the figures, and the last known state of
 //! each server. `runner/trial.rs` decides the verdict.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -9,7 +9,7 @@ use lab_history::Evidence;
 use lab_messages::{GroupIndex, Members, Parties};
 use lab_record::evidence::{Shards, Standing};
 use lab_record::{FaultKind, Figures, Note, Overload};
-use lab_rules::{Breach, Checkers, ShownState, Situation, Violation, VoterHistory};
+use lab_rules::{Breach, Checkers, ShownState, Violation, VoterHistory};
 use labrpc_host::{Cause, Stage};
 use labrt_host::{Clock, RunReport, clock, now};
 use parking_lot::Mutex;
@@ -88,8 +88,6 @@ pub struct Notes {
     pub ignores_amounts: bool,
     /// Whether the submission is known not to save its state yet.
     pub(crate) ignores_missing_saves: bool,
-    /// The rare coverage points that the run has reached.
-    pub situations: BTreeSet<Situation>,
     /// Whether the scenario has made a client.
     pub has_clients: bool,
     /// Whether the test scripts the peers of the only real server, which therefore never leads.
@@ -366,7 +364,6 @@ impl Referee {
             notes.frequent_hazards.extend(checkers.frequent_hazard());
             checkers.look_up(|known| {
                 notes.remarks.extend(known.coverage.gaps());
-                notes.situations.extend(known.situations());
                 notes.has_snapshots |= known.has_snapshots();
                 notes.has_restarts |= known.has_restarts();
             });

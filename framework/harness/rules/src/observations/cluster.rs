@@ -2,7 +2,7 @@
 //! messages: a server starts, returns its state, gets a command, or saves, or its service makes a
 //! snapshot. `c_commit` handles applied entries.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -16,7 +16,6 @@ use super::elections::Elections;
 use super::entries::Entries;
 use super::occasions::{Occasion, Occasions};
 use super::server::{KnownState, Server, ServerIncarnation};
-use super::situations::Situation;
 use super::snapshots::{SnapshotSource, Snapshots};
 use crate::quorum::Quorum;
 use crate::{Check, Severity, Violation};
@@ -37,7 +36,6 @@ pub struct Observations {
     /// Which messages the checkers could read.
     pub coverage: Coverage,
     pub(crate) occasions: Occasions,
-    pub(crate) situations: BTreeSet<Situation>,
     /// Whether any server has refused a request with entries because its log was too short (first),
     /// or had another term at the previous index (second). If so, the submission does check such
     /// requests.
@@ -63,7 +61,6 @@ impl Observations {
             refuses_entries: [false; 2],
             side_finding: None,
             occasions: Occasions::default(),
-            situations: BTreeSet::new(),
             calls: BTreeMap::new(),
         }
     }
@@ -168,10 +165,6 @@ impl Observations {
         for (_, call) in self.calls.iter_mut().filter(|(_, call)| is_handled(call)) {
             call.running = 0;
         }
-        self.reach_if(
-            0 < self.servers[server].saved.snapshot_bytes,
-            Situation::RestartWithSnapshot,
-        );
         self.servers[server].begin_incarnation();
         self.present(server)
     }

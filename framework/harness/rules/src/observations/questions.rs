@@ -1,9 +1,6 @@
 //! The queries that `lab-cluster` runs against the observations.
 
-use std::collections::BTreeSet;
-
 use super::cluster::Observations;
-use super::situations::Situation;
 use crate::Violation;
 
 impl Observations {
@@ -41,10 +38,5 @@ impl Observations {
     /// Whether any server has started more than once.
     pub fn has_restarts(&self) -> bool {
         self.servers.iter().any(|it| 1 < it.incarnation)
-    }
-
-    /// The rare coverage points so far.
-    pub fn situations(&self) -> &BTreeSet<Situation> {
-        &self.situations
     }
 }

@@ -7,7 +7,6 @@ use super::cluster::Observations;
 use super::log_end::Reason;
 use super::occasions::Occasion;
 use super::server::{LateReply, Refusals, ServerIncarnation, ShortLog};
-use super::situations::Situation;
 use super::terms::Binding;
 use crate::role::Role;
 use crate::{Act, Breach, Check, Violation, term_in_reply};
@@ -134,8 +133,6 @@ impl Observations {
     fn granted(&mut self, who: ServerIncarnation, call: &OpenCall, last: EntryId) -> Check {
         self.servers[who.server].known_state.act(Role::Follower, call.term);
         self.occasions.notice(Occasion::Vote, who.server);
-        let is_first = !self.elections.has_voted(call.term, who.server);
-        self.reach_if(is_first && call.arrival.shown_term == call.term, Situation::VoteInKnownTerm);
         self.check_term_not_over(who.server, call, Breach::VOTE_IN_OLD_TERM, "the candidacy")?;
         // The voter may have got entries from this term's leader since the candidate asked.
         let is_settled = call.term <= call.arrival.log_end.last_leader
@@ -204,10 +201,6 @@ impl Observations {
         if before < self.committed.max {
             self.occasions.notice(Occasion::Commit, call.from);
         }
-        self.reach_if(
-            self.committed.max < self.committed.majority_max,
-            Situation::OldEntryOnMajority,
-        );
         self.servers[call.from].commit.raise(self.committed.by_leader_of(call.term));
         Ok(())
     }
@@ -269,7 +262,6 @@ impl Observations {
                     let from = call.to;
                     let term = call.term;
                     let at = self.at;
-                    self.situations.insert(Situation::LateVote);
                     self.servers[caller].late_vote =
                         Some(LateReply { led, from, index: 0, term, at });
                 }
@@ -290,7 +282,6 @@ impl Observations {
             && caller.shown.role == Role::Leader
             && call.term < led
         {
-            self.situations.insert(Situation::LateAcknowledgement);
             let LateReply { led: known, index, .. } = caller.late_reply.unwrap_or_default();
             if known < led || index < last.index {
                 let from = call.to;

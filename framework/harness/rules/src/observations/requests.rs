@@ -12,6 +12,13 @@ use crate::role::Role;
 use crate::{Act, Breach, Check};
 
 impl Observations {
+    /// Records that a request from outside the group reaches `server`.
+    pub(crate) fn client_called(&mut self, server: usize) {
+        if self.servers[server].shown.role == Role::Leader {
+            self.occasions.notice(Occasion::HandlerWaits, server);
+        }
+    }
+
     /// Records and checks a request that `who` sends to another server.
     pub(crate) fn sent(
         &mut self,
@@ -163,7 +170,6 @@ impl Observations {
 
     /// Records that a request arrives at `server`, for the first time or again.
     pub(crate) fn dispatched(&mut self, server: usize, number: u64) {
-        self.note_arrival(server, number);
         let Some(call) = self.calls.get_mut(&number) else { return };
         call.running += 1;
         call.to = server;

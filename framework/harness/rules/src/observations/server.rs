@@ -17,10 +17,6 @@ pub(crate) struct Server {
     pub(crate) incarnation: u32,
     /// Whether the scenario has called `kill` in this incarnation.
     pub(crate) is_killed: bool,
-    /// The client calls that the server is handling as a leader, each with its start time.
-    pub(super) handlers: Vec<(u64, Duration)>,
-    /// The start time of the last such call that took long.
-    pub(super) last_stuck_handler: Option<Duration>,
     pub(crate) terms: Terms,
     pub(crate) log_end: LogEnd,
     pub(crate) commit: CommitIndex,
@@ -101,8 +97,6 @@ impl Server {
         self.incarnation += 1;
         self.is_killed = false;
         self.first_snapshot = self.saved.snapshot_index;
-        self.handlers.clear();
-        self.last_stuck_handler = None;
         self.terms.begin_incarnation();
         self.log_end.begin_incarnation();
         self.commit.begin_incarnation(self.terms.shown);
