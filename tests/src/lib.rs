@@ -8,7 +8,6 @@
 //! * [`TESTS`] is the table of all tests
 //! * [`main`] is the main function of the battery binary: it runs tests and prints their verdicts
 //! * [`Lineup`] does the same with a choice of tests
-//! * [`run_test`] runs one test in this process
 //!
 //! ```text
 //! cargo test                            everything, under the virtual clock
@@ -44,13 +43,10 @@ mod scenarios;
 
 use std::process::ExitCode;
 
-use lab_harness::Battery;
-use labrt_host::RunConfig;
-
 pub use battery::TESTS;
 pub use lab_harness::rules::{Act, Breach, RULES, Rule, Violation, rule};
 pub use lab_harness::{
-    CountingAllocator, StudentCrate, Submission, Test, TestRun, Verdict, linearizability,
+    CountingAllocator, StudentCrate, Submission, Test, Verdict, linearizability,
 };
 pub use lineup::Lineup;
 
@@ -67,9 +63,4 @@ pub fn main_with(submission: Submission, own: &[Test]) -> ExitCode {
 /// Like [`main_with`], but leaves out the scenarios that need a crate which `submission` lacks.
 pub fn main_with_scenarios(submission: Submission, scenarios: &[Test]) -> ExitCode {
     Lineup::new(submission).with_scenarios(scenarios).main()
-}
-
-/// Runs `test` against `submission` in this process, as `config` says.
-pub fn run_test(test: &Test, submission: Submission, config: &RunConfig) -> TestRun {
-    lab_harness::run_test(Battery::of(TESTS), test, submission, config)
 }

@@ -33,7 +33,7 @@ pub use lab_rules::Quorum;
 pub use labrt_host::heap::CountingAllocator;
 #[doc(hidden)]
 pub use runner::own_workspace;
-pub use runner::{TestRun, main, run_test, run_with_picture};
+pub use runner::{RunResult, Runner, Settings, TestRun, main};
 pub use test::{Approach, Battery, Test};
 
 /// Checks whether a single copy of the service could have given the answers that the clients got. A

@@ -1,6 +1,6 @@
 //! Decides whether a violation fails a test, and whether that failure is minor.
 
-use lab_cluster::Notes;
+use lab_cluster::Findings;
 use lab_record::{Minor, MinorKind};
 use lab_rules::{Breach, Severity, Violation};
 use labrt_host::FailureKind;
@@ -32,11 +32,11 @@ impl Test {
 
     /// Classifies a failed trial as minor, with the reason. Returns `None` if the failure costs the
     /// test's full points.
-    pub(crate) fn minor(&self, failure: FailureKind, notes: &Notes) -> Option<Minor> {
-        if !self.has_minor_failures() || self.is_control {
+    pub(crate) fn minor(&self, failure: FailureKind, findings: &Findings) -> Option<Minor> {
+        if !self.has_minor_failures() {
             return None;
         }
-        let (kind, rules, risk) = match (failure, &notes.violation) {
+        let (kind, rules, risk) = match (failure, &findings.violation) {
             // Unreadable messages are never minor. Otherwise a submission could hide its messages
             // and lose only one rule's points.
             (FailureKind::Host, Some(it)) if it.breach.is_unreadable() => return None,
@@ -49,10 +49,10 @@ impl Test {
         // A deferred violation happened before the scripted peers took over, so it does not depend
         // on them.
         let breach = |violation: &Option<Violation>| violation.as_ref().map(|it| it.breach);
-        let is_deferred =
-            notes.deferred.is_some() && breach(&notes.deferred) == breach(&notes.violation);
-        let is_lag = notes.violation.as_ref().is_some_and(Violation::is_while_idle);
-        let needs_script = notes.is_scripted && !is_deferred && !is_lag;
+        let is_deferred = findings.deferred.is_some()
+            && breach(&findings.deferred) == breach(&findings.violation);
+        let is_lag = findings.violation.as_ref().is_some_and(Violation::is_while_idle);
+        let needs_script = findings.setup.is_scripted && !is_deferred && !is_lag;
         Some(Minor {
             kind: if needs_script { MinorKind::Scripted } else { kind? },
             rules: rules.into_iter().map(str::to_owned).collect(),

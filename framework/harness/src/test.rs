@@ -47,27 +47,6 @@ pub struct Test {
     pub crates: &'static [StudentCrate],
     /// Whether the test can only check messages that use the field names of Figure 2.
     pub needs_figure2: bool,
-    /// Whether the test needs a shard controller or a sharded service. `cargo test` shows it as
-    /// ignored if a submission has neither.
-    pub needs_sharding: bool,
-    /// Whether the test needs the crate of lab 1. `cargo test` shows it as ignored if a submission
-    /// has none.
-    pub needs_kvsrv: bool,
-    /// Whether the run is a control: it fails at its end even if the servers are correct, so a pass
-    /// reveals tampering. A submission cannot detect that a run is a control.
-    pub is_control: bool,
-    /// Whether a randomized test under the virtual clock reports its coverage points, in
-    /// [`TestRun::coverage`](crate::TestRun::coverage). Measuring costs time, but does not change
-    /// the run.
-    pub measures_coverage: bool,
-    /// Whether the replay of a failure formats the servers' state. This is turned off only after a
-    /// submission's `Debug` implementation has ended an earlier process.
-    #[doc(hidden)]
-    pub records_state: bool,
-    /// Whether the test ignores limits on counts and sizes. A grader sets this under the real
-    /// clock.
-    #[doc(hidden)]
-    pub ignores_amounts: bool,
     /// Sets options that only this test needs.
     pub configure: fn(&mut RunConfig),
     /// The requirement that the test checks, if MIT's course does not have that requirement.
@@ -118,12 +97,6 @@ impl Test {
             approach: Approach::Aimed,
             crates: &[],
             needs_figure2: false,
-            needs_sharding: false,
-            needs_kvsrv: false,
-            is_control: false,
-            measures_coverage: false,
-            records_state: true,
-            ignores_amounts: false,
             configure: |_| {},
             lab_only: None,
             needs: &[],
@@ -156,31 +129,13 @@ impl Test {
     ///
     /// The grader cannot see this list for a hidden test. It reads the key `crate` of the test's
     /// part instead.
-    pub const fn running(mut self, crates: &'static [StudentCrate]) -> Self {
-        self.crates = crates;
-        let mut rest = crates;
-        while let [first, others @ ..] = rest {
-            self.needs_kvsrv |= matches!(first, StudentCrate::KvSrv);
-            self.needs_sharding |=
-                matches!(first, StudentCrate::ShardCtrler | StudentCrate::ShardKv);
-            rest = others;
-        }
-        self
+    pub const fn running(self, crates: &'static [StudentCrate]) -> Self {
+        Self { crates, ..self }
     }
 
     /// The same test, which reads or writes messages by the field names of Figure 2.
     pub const fn needing_figure2(self) -> Self {
         Self { needs_figure2: true, ..self }
-    }
-
-    /// The same test, which needs a shard controller or a sharded service.
-    pub const fn needing_sharding(self) -> Self {
-        Self { needs_sharding: true, ..self }
-    }
-
-    /// The same test, which needs the crate of lab 1.
-    pub const fn needing_kvsrv(self) -> Self {
-        Self { needs_kvsrv: true, ..self }
     }
 
     /// The same test, whose runs get these options.
@@ -220,11 +175,7 @@ impl Test {
 
     /// Whether `submission` lacks the optional lab that this test is about.
     pub(crate) fn is_ignored_for(&self, submission: Submission) -> bool {
-        // The two flags serve tests that list no crates. A new optional lab needs no flag of its
-        // own.
         self.crates.iter().any(|krate| submission.lacks_lab_of(*krate))
-            || (self.needs_sharding && !submission.has_sharding())
-            || (self.needs_kvsrv && !submission.has_kvsrv())
     }
 
     pub(crate) fn aim(&self) -> Aim {

@@ -82,7 +82,7 @@ fn a_run_that_differs_gets_a_cause() {
 }
 
 fn tests_of_a_missing_part_are_ignored() {
-    let ignored = TESTS.iter().filter(|test| test.needs_kvsrv || test.needs_sharding);
+    let ignored = TESTS.iter().filter(|test| test.part.starts_with(['1', '4']));
     let expected: String = ignored.map(|test| format!("{}: test\n", test.name)).collect();
     assert!(expected.contains("4B::"), "{expected}");
     assert_eq!(run("reference", &["--list", "--format=terse", "--ignored"]).out, expected);

@@ -1,9 +1,11 @@
 //! A test must work without each capability, such as persistence, that it does not declare.
 
-use lab_harness::Approach;
 use lab_harness::cluster::Capability::{self, *};
-use lab_tests::{Breach, Submission, TESTS, Test, TestRun, Verdict, run_test};
+use lab_harness::{Approach, TestRun};
+use lab_tests::{Breach, Submission, TESTS, Test, Verdict};
 use labrt_host::RunConfig;
+
+use crate::common::run_test;
 
 fn run(test: &Test, lacks: &'static [Capability]) -> TestRun {
     let reference = Submission::of::<raft::Raft>().with_kv::<kvraft::KvServer, kvraft::Clerk>();
@@ -20,7 +22,7 @@ fn the_reference_passes_each_test_without_the_capabilities_that_it_does_not_need
         let mut lacks = Capability::ALL.to_vec();
         lacks.retain(|capability| !test.needs.contains(capability));
         let run = run(test, lacks.leak());
-        assert_eq!(run.verdict, Verdict::Pass, "{}", run.text);
+        assert_eq!(run.verdict(), Verdict::Pass, "{}", run.text());
     }
 }
 
@@ -28,5 +30,5 @@ fn the_reference_passes_each_test_without_the_capabilities_that_it_does_not_need
 fn an_undeclared_restart_is_no_pass_and_blames_no_server() {
     let test = TESTS.iter().find(|test| test.name == "2C::persist1").expect("a test");
     let run = run(test, &[Persistence]);
-    assert_eq!(run.violation.map(|it| it.breach), Some(Breach::NOT_REACHED), "{}", run.text);
+    assert_eq!(run.breach(), Some(Breach::NOT_REACHED), "{}", run.text());
 }

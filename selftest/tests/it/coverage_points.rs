@@ -1,12 +1,14 @@
 //! A run reports only the coverage points that it reaches, and fault schedules reach the rare ones.
 
-use lab_harness::Approach;
 use lab_harness::cluster::{Lab, Net};
 use lab_harness::coverage::Circumstance::{self, *};
 use lab_harness::coverage::{Combination, Coverage};
 use lab_harness::random::wide::{self, Trial};
-use lab_tests::{Submission, TESTS, Test, TestRun, Verdict, run_test};
+use lab_harness::{Approach, Runner, Settings, TestRun};
+use lab_tests::{Submission, TESTS, Test, Verdict};
 use labrt_host::RunConfig;
+
+use crate::common::runner;
 
 const LAB_5_PHASES: &[Circumstance] = &[
     ReadWaits,
@@ -19,16 +21,21 @@ const LAB_5_PHASES: &[Circumstance] = &[
     OutdatedVoters,
 ];
 
+fn run_measuring(test: &Test, submission: Submission, measures_coverage: bool) -> TestRun {
+    let settings = Settings { measures_coverage, ..Settings::default() };
+    Runner { settings, ..runner(test, submission, &RunConfig::virtual_time(1)) }.run()
+}
+
 fn run(scenario: fn(&Lab), trials: u32, measures_coverage: bool) -> TestRun {
     let reference = Submission::of::<raft::Raft>()
         .with_kv::<kvraft::KvServer, kvraft::Clerk>()
         .with_shardkv::<shardkv::ShardKvServer, shardkv::Clerk>();
     let wide =
         TESTS.iter().find(|test| test.name == "4R::wide_world").expect("a test of the table");
-    let test = Test { scenario, measures_coverage, crates: &[], ..*wide };
+    let test = Test { scenario, crates: &[], ..*wide };
     let test = test.with_approach(Approach::Random { trials });
-    let run = run_test(&test, reference, &RunConfig::virtual_time(1));
-    assert_eq!(run.verdict, Verdict::Pass, "{}", run.text);
+    let run = run_measuring(&test, reference, measures_coverage);
+    assert_eq!(run.verdict(), Verdict::Pass, "{}", run.text());
     run
 }
 
@@ -184,10 +191,10 @@ fn scenes_bring_faults_to_open_moves() {
 fn each_phase_of_lab_5_meets_the_events_of_the_other_features() {
     const TRIALS: u32 = 48;
     let changes = lab_extensions::TESTS.iter().find(|test| test.name == "5R::changes");
-    let test = Test { measures_coverage: true, ..*changes.expect("a test of the table") };
+    let test = changes.expect("a test of the table");
     let test = test.with_approach(Approach::Random { trials: TRIALS });
-    let run = run_test(&test, Submission::of::<extended_raft::Raft>(), &RunConfig::virtual_time(1));
-    assert_eq!(run.verdict, Verdict::Pass, "{}", run.text);
+    let run = run_measuring(&test, Submission::of::<extended_raft::Raft>(), true);
+    assert_eq!(run.verdict(), Verdict::Pass, "{}", run.text());
     let coverage = run.coverage.expect("the test measures its coverage");
 
     let events = [ReadCall, TransferCall, ChangeCall, VoteRequest, Snapshot, Crash];

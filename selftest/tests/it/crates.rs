@@ -2,8 +2,10 @@
 //! reference fails a test that declares too few. This file finds a test that declares too many.
 
 use lab_harness::cluster::{Lab, Net};
-use lab_tests::{StudentCrate, Submission, TESTS, Test, Verdict, run_test};
+use lab_tests::{StudentCrate, Submission, TESTS, Test, Verdict};
 use labrt_host::RunConfig;
+
+use crate::common::run_test;
 
 /// The reference, without the crate `missing`.
 fn reference_without(missing: StudentCrate) -> Submission {
@@ -33,7 +35,7 @@ fn no_test_can_do_without_a_crate_that_it_declares() {
         for &krate in test.crates {
             let run = run_test(test, reference_without(krate), &RunConfig::virtual_time(1));
             let name = test.name;
-            assert!(run.text.contains("was built without"), "{name}, {krate:?}\n{}", run.text);
+            assert!(run.text().contains("was built without"), "{name}, {krate:?}\n{}", run.text());
         }
     }
 }
@@ -45,7 +47,7 @@ fn a_test_gets_only_the_crates_that_it_declares() {
     }
     let test = Test::new("2H::agrees", "three servers agree", &["C2"], agrees);
     let submission = reference_without(StudentCrate::KvSrv);
-    let verdict = |test: Test| run_test(&test, submission, &RunConfig::virtual_time(1)).verdict;
+    let verdict = |test: Test| run_test(&test, submission, &RunConfig::virtual_time(1)).verdict();
     assert_eq!(verdict(test), Verdict::Pass, "without a declaration it gets all");
     assert_eq!(verdict(test.running(&[StudentCrate::Raft])), Verdict::Pass);
     assert_eq!(verdict(test.running(&[StudentCrate::KvRaft])), Verdict::Fail);

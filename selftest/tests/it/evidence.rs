@@ -3,10 +3,10 @@
 use std::sync::Arc;
 
 use lab_harness::cluster::{Lab, Net};
-use lab_harness::{Battery, Submission, Test, run_with_picture};
+use lab_harness::{Submission, Test, TestRun};
 use lab_picture::{Kind, Picture};
 use lab_record::Failure;
-use lab_tests::{RULES, TESTS, TestRun, run_test};
+use lab_tests::{RULES, TESTS};
 use labapi::{ApplyMsg, KvClerk, NotLeader, Persister, Raft as _, Started, State};
 use labrpc::{ClientEnd, Service};
 use labrt::channel::Sender;
@@ -16,6 +16,7 @@ use labrt_host::RunConfig;
 use crate::broken::{
     Behaviour, DeliversNothing, SleepsUnderALockOfItsOwn, VotesForAll, submission,
 };
+use crate::common::{run_test, runner};
 
 fn run(name: &str, submission: Submission) -> TestRun {
     let test = TESTS.iter().find(|test| test.name == name).expect("a test of the table");
@@ -24,7 +25,7 @@ fn run(name: &str, submission: Submission) -> TestRun {
 
 #[track_caller]
 fn failure(name: &str, submission: Submission) -> Failure {
-    let mut failure = run(name, submission).failure.expect("the test fails");
+    let mut failure = run(name, submission).failure().expect("the test fails").clone();
     let root = std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join("..");
     failure.quote(|file| std::fs::read_to_string(root.join(file)).ok());
     assert!(failure.guesses.iter().all(|guess| guess.reason.is_some()), "{failure}");
@@ -129,8 +130,8 @@ fn a_doubled_write_is_followed_through_the_log_to_the_clerk() {
 #[test]
 fn a_wait_under_a_lock_that_no_other_thread_takes_is_no_note() {
     let run = run("2A::initial_election", submission::<SleepsUnderALockOfItsOwn>());
-    assert_eq!(run.notes, [""; 0]);
-    assert!(!run.guesses.contains(&"L4"), "{}", run.text);
+    assert_eq!(run.notes, []);
+    assert!(!run.guesses().contains(&"L4"), "{}", run.text());
 }
 
 #[test]
@@ -185,8 +186,7 @@ fn the_picture_has_logs_variables_saves_replies_and_cuts_and_the_run_stays_the_s
     }
     let test = Test::new("my::talks", "talks", &[], scenario);
     let config = RunConfig::virtual_time(7);
-    let (run, picture) =
-        run_with_picture(Battery::of(TESTS), &test, submission::<Talks>(), &config);
+    let (run, picture) = runner(&test, submission::<Talks>(), &config).run_with_picture();
     assert_eq!(run.event_hash, run_test(&test, submission::<Talks>(), &config).event_hash);
     let Picture { events, .. } = &picture;
     let event = |text: &str| events.iter().find(|it| it.words.starts_with(text)).expect(text);

@@ -4,14 +4,16 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use lab_extensions::TESTS;
-use lab_harness::{Approach, Battery, run_with_picture};
+use lab_harness::{Approach, TestRun};
 use lab_picture::Kind;
-use lab_tests::{Breach, Submission, Test, TestRun, Verdict, run_test};
+use lab_tests::{Breach, Submission, Test, Verdict};
 use labapi::extensions::Declined;
 use labapi::{ApplyMsg, NotLeader, Persister, Raft, Started, State};
 use labrpc::{ClientEnd, Service};
 use labrt::channel::Sender;
 use labrt_host::RunConfig;
+
+use crate::common::{control, run_test};
 
 fn tests_of(part: &str) -> impl Iterator<Item = &'static Test> {
     TESTS.iter().filter(move |test| test.part == part)
@@ -29,7 +31,7 @@ fn the_extended_reference_passes_with_its_invariants_and_without_a_note() {
             _ => *test,
         };
         let run = run::<extended_raft::Raft>(&test);
-        assert_eq!((run.verdict, run.notes), (Verdict::Pass, vec![]), "{}", run.text);
+        assert_eq!((run.verdict(), &run.notes), (Verdict::Pass, &vec![]), "{}", run.text());
     }
 }
 
@@ -37,27 +39,31 @@ fn the_extended_reference_passes_with_its_invariants_and_without_a_note() {
 fn a_raft_of_lab_2_fails_each_test_of_5a_and_learns_why() {
     for run in tests_of("5A").map(run::<raft::Raft>) {
         assert_eq!(
-            (run.verdict, run.guesses.first()),
+            (run.verdict(), run.guesses().first()),
             (Verdict::Fail, Some(&"Q1")),
             "{}",
-            run.text
+            run.text()
         );
-        assert!(run.text.contains("a higher term deposes the leader"), "{}", run.text);
+        assert!(run.text().contains("a higher term deposes the leader"), "{}", run.text());
     }
 }
 
 #[test]
 fn a_raft_of_lab_2_has_not_written_5b_yet() {
     for run in tests_of("5B").map(run::<raft::Raft>) {
-        assert_eq!(run.verdict, Verdict::Fail, "{}", run.text);
-        assert!(run.text.contains("not written yet") && run.guesses.is_empty(), "{}", run.text);
+        assert_eq!(run.verdict(), Verdict::Fail, "{}", run.text());
+        assert!(
+            run.text().contains("not written yet") && run.guesses().is_empty(),
+            "{}",
+            run.text()
+        );
     }
 }
 
 #[test]
 fn an_unwritten_method_follows_from_no_other_mistake() {
     let runs: Vec<_> = tests_of("5A").chain(tests_of("5B")).map(run::<raft::Raft>).collect();
-    let failures: Vec<_> = runs.iter().filter_map(|run| run.failure.as_ref()).collect();
+    let failures: Vec<_> = runs.iter().filter_map(|run| run.failure()).collect();
     let causes = lab_record::causes(&failures, |_| ());
     assert_eq!(Vec::from_iter(causes.iter().map(|cause| cause.members.len())), [4, 5]);
 }
@@ -117,7 +123,7 @@ fn constant_answers_pass_no_test_of_5b() {
         ] {
             let breach =
                 if test.rules[0].starts_with('T') { Breach::TRANSFER_FAILS } else { of_reads };
-            assert_eq!(run.violation.map(|it| it.breach), Some(breach), "{}", run.text);
+            assert_eq!(run.breach(), Some(breach), "{}", run.text());
         }
     }
 }
@@ -125,10 +131,9 @@ fn constant_answers_pass_no_test_of_5b() {
 #[test]
 fn the_picture_shows_pre_votes_transfers_and_reads() {
     let test = TESTS.iter().find(|test| test.name == "5B::deposed_reader").expect("a test");
-    let test = Test { is_control: true, ..*test };
     let config = RunConfig::virtual_time(1);
     let submission = Submission::of::<extended_raft::Raft>();
-    let (_, picture) = run_with_picture(Battery::of(TESTS), &test, submission, &config);
+    let (_, picture) = control(test, submission, &config).run_with_picture();
     let is_shown = |text: &str| {
         picture.events.iter().any(|it| it.kind == Kind::Step && it.words.starts_with(text))
     };

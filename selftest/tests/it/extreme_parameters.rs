@@ -3,11 +3,13 @@
 use std::collections::BTreeSet;
 use std::sync::atomic::{AtomicUsize, Ordering::Relaxed};
 
-use lab_harness::Approach;
 use lab_harness::cluster::{Dimension, Lab};
 use lab_harness::random::wide::{self, Trial::Episodes, dimensions};
-use lab_tests::{Breach, Submission, TESTS, Test, TestRun, Verdict, run_test};
+use lab_harness::{Approach, TestRun};
+use lab_tests::{Breach, Submission, TESTS, Test, Verdict};
 use labrt_host::{RunConfig, now};
+
+use crate::common::run_test;
 
 fn run(test: Test, trials: u32) -> TestRun {
     let reference = Submission::of::<raft::Raft>()
@@ -34,8 +36,8 @@ fn the_trials_use_both_ends_of_each_dimension() {
     let mut used = BTreeSet::new();
     for (name, scenario, trials) in tests {
         let run = run(Test { scenario, ..test_named(name) }, trials);
-        assert_eq!(run.verdict, Verdict::Pass, "{}", run.text);
-        used.extend(run.levels);
+        assert_eq!(run.verdict(), Verdict::Pass, "{}", run.text());
+        used.extend(run.levels());
     }
     for Dimension { name, values, .. } in dimensions::ALL {
         let levels = || (0..values.len()).map(|level| (values[level].0, level));
@@ -58,7 +60,7 @@ fn the_largest_values_show_in_the_network() {
         SECONDS.fetch_max(now().as_secs() as usize, Relaxed);
     }
     let run = run(Test { scenario: measured, ..test_named("2R::wide_world") }, 80);
-    assert_eq!(run.verdict, Verdict::Pass, "{}", run.text);
+    assert_eq!(run.verdict(), Verdict::Pass, "{}", run.text());
     assert!(1_100_000 <= REQUEST_BYTES.load(Relaxed), "the largest message: {REQUEST_BYTES:?}");
     assert!(900 <= SECONDS.load(Relaxed), "the longest trial: {SECONDS:?} s");
 }
@@ -98,12 +100,12 @@ fn needs_a_length_of_100(lab: &Lab) {
 fn a_failure_names_only_the_dimension_that_it_needs() {
     let failed = run(Test::new("2H::length", "", &["P1"], needs_a_length_of_100), 1);
     let line = "only with a length of 100: the same run passes with a length of 1";
-    assert!(failed.text.contains(line) && !failed.text.contains("width"), "{}", failed.text);
+    assert!(failed.text().contains(line) && !failed.text().contains("width"), "{}", failed.text());
 }
 
 #[test]
 fn a_failure_shows_the_limit_that_its_dimension_exceeds() {
-    let text = |scenario| run(Test::new("2H::length", "", &["P1"], scenario), 1).text;
+    let text = |scenario| run(Test::new("2H::length", "", &["P1"], scenario), 1).text();
     let limited = text(|lab| {
         if 64 < lab.draw(&LENGTH) {
             lab.fail(Breach::COMMAND_LOST, "a short length", "it is long");

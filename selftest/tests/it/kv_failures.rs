@@ -5,7 +5,9 @@ use crate::broken::NeverReturns;
 use crate::broken_kv::{
     Bug, Clerk, NoRaft, Nothing, Repeats, SeparateMaps, Server, Slow, Stale, submission,
 };
-use lab_tests::{Breach, Submission, TESTS, TestRun, Verdict, run_test};
+use crate::common::run_test;
+use lab_harness::TestRun;
+use lab_tests::{Breach, Submission, TESTS, Verdict};
 use labapi::KvClerk;
 use labrpc::ClientEnd;
 use labrt_host::RunConfig;
@@ -21,11 +23,11 @@ fn run<M: Bug>(name: &str, seed: u64) -> TestRun {
 #[track_caller]
 fn fails<M: Bug>(name: &str, broken: Breach) -> TestRun {
     let run_of_mistake = run::<M>(name, 7);
-    assert_eq!(run_of_mistake.verdict, Verdict::Fail, "{}", run_of_mistake.text);
-    let found = run_of_mistake.violation.as_ref().map(|violation| violation.breach);
-    assert_eq!(found, Some(broken), "{}", run_of_mistake.text);
+    assert_eq!(run_of_mistake.verdict(), Verdict::Fail, "{}", run_of_mistake.text());
+    let found = run_of_mistake.breach();
+    assert_eq!(found, Some(broken), "{}", run_of_mistake.text());
     let run_of_nothing = run::<Nothing>(name, 7);
-    assert_eq!(run_of_nothing.verdict, Verdict::Pass, "{}", run_of_nothing.text);
+    assert_eq!(run_of_nothing.verdict(), Verdict::Pass, "{}", run_of_nothing.text());
     run_of_mistake
 }
 
@@ -43,7 +45,7 @@ fn shape(run: &TestRun) -> String {
     };
     // Join wrapped lines, because the place of a line break depends on the numbers in the line.
     let mut lines: Vec<String> = Vec::new();
-    for line in run.text.lines() {
+    for line in run.text().lines() {
         match (line.len() - line.trim_start().len(), lines.last_mut()) {
             (6 | 12, Some(last)) => *last += &format!(" {}", line.trim_start()),
             _ => lines.push(line.to_owned()),
@@ -56,27 +58,27 @@ fn shape(run: &TestRun) -> String {
 fn an_append_is_applied_twice() {
     let run = fails::<Repeats>("3A::unreliable_one_key", Breach::APPLIED_TWICE);
     insta::assert_snapshot!(shape(&run));
-    assert!(run.text.contains("hint K3 "), "the hint must belong to the rule: {}", run.text);
+    assert!(run.text().contains("hint K3 "), "the hint must belong to the rule: {}", run.text());
 }
 
 #[test]
 fn a_read_of_an_old_value_is_called_that() {
     let run = fails::<Stale>("3X::hot_key", Breach::STALE_READ);
-    assert!(run.text.contains("hint K1 "), "the hint must belong to the rule: {}", run.text);
-    assert!(run.text.contains("hot"), "the evidence names the key: {}", run.text);
-    let evidence = run.evidence.as_ref().expect("not linearizable, and why");
-    assert_eq!(evidence.key, "hot", "{}", run.text);
-    let violation = run.violation.expect("the battery found it");
+    assert!(run.text().contains("hint K1 "), "the hint must belong to the rule: {}", run.text());
+    assert!(run.text().contains("hot"), "the evidence names the key: {}", run.text());
+    let evidence = run.findings.evidence.as_ref().expect("not linearizable, and why");
+    assert_eq!(evidence.key, "hot", "{}", run.text());
+    let violation = run.findings.violation.expect("the battery found it");
     assert!(violation.breach.is_safety(), "a slow machine is no excuse");
 }
 
 #[test]
 fn a_minority_serves() {
     let run = run::<SeparateMaps>("3A::one_partition", 7);
-    assert_eq!(run.verdict, Verdict::Fail, "{}", run.text);
-    let found = run.violation.as_ref().map(|violation| violation.breach);
-    assert_eq!(found, Some(Breach::MINORITY_SERVES), "{}", run.text);
-    assert_eq!((run.rule, run.guesses[0]), (None, "K1"), "{}", run.text);
+    assert_eq!(run.verdict(), Verdict::Fail, "{}", run.text());
+    let found = run.breach();
+    assert_eq!(found, Some(Breach::MINORITY_SERVES), "{}", run.text());
+    assert_eq!((run.rule(), run.guesses()[0]), (None, "K1"), "{}", run.text());
 }
 
 #[test]
@@ -89,10 +91,10 @@ fn operations_take_too_long() {
 #[test]
 fn clients_do_not_remember_the_leader() {
     let run = run::<Nothing>("3X::remembered_leader", 7);
-    assert_eq!(run.verdict, Verdict::Fail, "{}", run.text);
-    let found = run.violation.as_ref().map(|violation| violation.breach);
-    assert_eq!(found, Some(Breach::LEADER_NOT_REMEMBERED), "{}", run.text);
-    assert_eq!(run.rule, Some("K7"), "{}", run.text);
+    assert_eq!(run.verdict(), Verdict::Fail, "{}", run.text());
+    let found = run.breach();
+    assert_eq!(found, Some(Breach::LEADER_NOT_REMEMBERED), "{}", run.text());
+    assert_eq!(run.rule(), Some("K7"), "{}", run.text());
 }
 
 /// Two operations wait at the same server. If the first one returns, the server evidently does
@@ -107,11 +109,11 @@ fn an_operation_at_a_reused_index_is_told_from_a_server_that_never_answers() {
     let hangs = Breach::OPERATION_HANGS;
     let is_reused = Breach::REUSED_INDEX_HANGS;
     for (run, breach) in [(run::<1>(), hangs), (run::<2>(), is_reused), (run::<3>(), hangs)] {
-        let found = run.violation.as_ref().map(|violation| violation.breach);
-        assert_eq!((run.verdict, found), (Verdict::Fail, Some(breach)), "{}", run.text);
-        let trail = run.failure.expect("a failure").trail;
+        let found = run.breach();
+        assert_eq!((run.verdict(), found), (Verdict::Fail, Some(breach)), "{}", run.text());
+        let trail = &run.failure().expect("a failure").trail;
         let ends_at_clerk = trail.last().is_some_and(|fact| fact.client.is_some());
-        assert!(ends_at_clerk, "it is the clerk that never returns: {}", run.text);
+        assert!(ends_at_clerk, "it is the clerk that never returns: {}", run.text());
     }
 }
 
@@ -143,9 +145,9 @@ fn a_hang_shows_whom_the_client_has_asked_and_what_it_got() {
     let submission = Submission::of::<raft::Raft>().with_kv::<kvraft::KvServer, Stubborn>();
     let run = run_test(test, submission, &RunConfig::virtual_time(7));
     for text in ["has asked only one server:", "replies, each \"Retry\""] {
-        assert!(run.text.contains(text), "{text}: {}", run.text);
+        assert!(run.text().contains(text), "{text}: {}", run.text());
     }
-    assert!(run.guesses.len() <= 3, "{}", run.text);
+    assert!(run.guesses().len() <= 3, "{}", run.text());
 }
 
 #[test]
@@ -153,6 +155,10 @@ fn a_battery_without_a_service_says_so() {
     let test = TESTS.iter().find(|test| test.name == "3A::basic").expect("a test of the table");
     let config = RunConfig::virtual_time(7);
     let run = run_test(test, submission::<NoRaft>(), &config);
-    assert_eq!(run.verdict, Verdict::Fail, "{}", run.text);
-    assert!(run.text.contains("`Submission::with_kv`"), "the text says what to do: {}", run.text);
+    assert_eq!(run.verdict(), Verdict::Fail, "{}", run.text());
+    assert!(
+        run.text().contains("`Submission::with_kv`"),
+        "the text says what to do: {}",
+        run.text()
+    );
 }

@@ -4,12 +4,14 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use kvsrv::{KvClient, PutArgs, PutReply};
-use lab_harness::{Battery, run_with_picture};
-use lab_tests::{Breach, CountingAllocator, Submission, TESTS, Test, TestRun, Verdict, run_test};
+use lab_harness::TestRun;
+use lab_tests::{Breach, CountingAllocator, Submission, TESTS, Test, Verdict};
 use labapi::{NamedLock, PutOutcome, Versioned, VersionedClerk, VersionedServer, VersionedStore};
 use labrpc::{ClientEnd, Service};
 use labrt_host::RunConfig;
 use parking_lot::Mutex;
+
+use crate::common::{is_in_lab, run_test, runner};
 
 #[global_allocator]
 static ALLOCATOR: CountingAllocator = CountingAllocator;
@@ -28,7 +30,7 @@ fn run(name: &str, submission: Submission) -> TestRun {
 
 #[track_caller]
 fn assert_breach(run: &TestRun, breach: Breach) {
-    assert_eq!(run.violation.as_ref().map(|it| it.breach), Some(breach), "{}", run.text);
+    assert_eq!(run.breach(), Some(breach), "{}", run.text());
 }
 
 /// The reference's clerk, which reports the outcome `OUTCOMES[FROM]` as `OUTCOMES[TO]`.
@@ -96,20 +98,20 @@ impl NamedLock for Open {
 #[test]
 fn the_reference_passes_without_a_raft_and_repeats_its_runs() {
     let reference = of::<kvsrv::Server, kvsrv::Clerk, kvsrv::Lock>();
-    for test in TESTS.iter().filter(|test| test.needs_kvsrv) {
+    for test in TESTS.iter().filter(|test| is_in_lab(test, '1')) {
         let [first, second] = [(); 2].map(|()| run(test.name, reference));
-        assert_eq!((first.verdict, first.notes), (Verdict::Pass, Vec::new()), "{}", first.text);
+        assert_eq!((first.verdict(), &first.notes), (Verdict::Pass, &vec![]), "{}", first.text());
         assert_eq!(first.event_hash, second.event_hash, "{}", test.name);
     }
     let without = run("2A::initial_election", reference);
-    assert!(without.text.contains("built without a Raft"), "{}", without.text);
+    assert!(without.text().contains("built without a Raft"), "{}", without.text());
 }
 
 #[test]
 fn a_wrong_clerk_costs_nothing_in_the_tests_of_the_lock() {
-    for test in TESTS.iter().filter(|test| test.needs_kvsrv && test.rules[0].starts_with('D')) {
+    for test in TESTS.iter().filter(|test| is_in_lab(test, '1') && test.rules[0].starts_with('D')) {
         let run = run(test.name, misreporting::<DONE, WRONG_VERSION>());
-        assert_eq!(run.verdict, Verdict::Pass, "{}", run.text);
+        assert_eq!(run.verdict(), Verdict::Pass, "{}", run.text());
     }
 }
 
@@ -149,7 +151,7 @@ fn maybe_after_any_retry_fails_only_the_test_that_targets_it() {
     assert_breach(&run("1X::lost_request", cautious), Breach::CAUTIOUS_MAYBE);
     for name in ["1A::lost_messages", "1X::long_outage"] {
         let run = run(name, cautious);
-        assert_eq!(run.verdict, Verdict::Pass, "{}", run.text);
+        assert_eq!(run.verdict(), Verdict::Pass, "{}", run.text());
     }
 }
 
@@ -158,9 +160,9 @@ fn a_history_that_is_not_linearizable_has_a_picture_without_raft() {
     let test = test("1A::racing_puts");
     let config = RunConfig::virtual_time(1);
     let submission = misreporting::<WRONG_VERSION, DONE>();
-    let (run, picture) = run_with_picture(Battery::of(TESTS), test, submission, &config);
+    let (run, picture) = runner(test, submission, &config).run_with_picture();
     assert_breach(&run, Breach::VERSIONS_NOT_LINEARIZABLE);
-    assert!(!run.text.contains("follower"), "{}", run.text);
+    assert!(!run.text().contains("follower"), "{}", run.text());
     assert!(picture.is_without_raft, "the page shows no logs");
     assert!(picture.events.iter().all(|event| event.words != "cut off"), "it has no peers");
     assert_eq!(picture.history.map(|history| history.key).as_deref(), Some("k"));
@@ -171,7 +173,7 @@ fn the_seed_repeats_the_measure_of_memory() {
     let submission = of::<Remembering, kvsrv::Clerk, kvsrv::Lock>();
     let [first, second] = [(); 2].map(|()| run("1A::many_clerks", submission));
     assert_breach(&first, Breach::MEMORY_GROWS);
-    assert_eq!(first.text, second.text);
+    assert_eq!(first.text(), second.text());
 }
 
 #[test]
@@ -216,6 +218,6 @@ fn a_clerk_may_have_a_timeout_of_its_own() {
     let random = (1..=10).map(|seed| ("1R::clerks", seed));
     for (name, seed) in random.chain([("1A::many_clerks", 1)]) {
         let run = run_test(test(name), submission, &RunConfig::virtual_time(seed));
-        assert_eq!(run.verdict, Verdict::Pass, "{}", run.text);
+        assert_eq!(run.verdict(), Verdict::Pass, "{}", run.text());
     }
 }

@@ -3,11 +3,13 @@
 use std::sync::Arc;
 
 use lab_harness::Approach;
-use lab_tests::{Breach, Submission, TESTS, Verdict, run_test};
+use lab_tests::{Breach, Submission, TESTS, Verdict};
 use labapi::{ApplyMsg, Controller, Directory, GroupId, NotLeader, Persister, Started, State};
 use labrpc::{ClientEnd, Service};
 use labrt::channel::Sender;
 use labrt_host::RunConfig;
+
+use crate::common::run_test;
 
 /// The reference, but it makes no snapshot.
 struct Untrimmed<S>(S);
@@ -85,9 +87,9 @@ fn assert_names(name: &str, untrimmed: Submission, breach: Breach) {
         run_test(&test, submission, &RunConfig::virtual_time(1))
     };
     let failed = run(untrimmed, 40);
-    assert_eq!(failed.violation.map(|it| it.breach), Some(breach), "{}", failed.text);
+    assert_eq!(failed.breach(), Some(breach), "{}", failed.text());
     let passed = run(reference(), 8);
-    assert_eq!(passed.verdict, Verdict::Pass, "{}", passed.text);
+    assert_eq!(passed.verdict(), Verdict::Pass, "{}", passed.text());
 }
 
 #[test]

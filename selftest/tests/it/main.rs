@@ -6,6 +6,7 @@ mod broken;
 mod broken_kv;
 mod capabilities;
 mod catalogue;
+mod common;
 mod coverage_points;
 mod crates;
 mod evidence;

@@ -4,13 +4,15 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use lab_extensions::TESTS;
-use lab_harness::{Battery, run_with_picture};
-use lab_tests::{Breach, Submission, Test, TestRun, run_test};
+use lab_harness::TestRun;
+use lab_tests::{Breach, Submission, Test};
 use labapi::extensions::{Declined, Voters};
 use labapi::{ApplyMsg, NotLeader, Persister, Raft, Started, State};
 use labrpc::{ClientEnd, Service};
 use labrt::channel::Sender;
 use labrt_host::RunConfig;
+
+use crate::common::{control, run_test, runner};
 
 fn tests() -> impl Iterator<Item = &'static Test> {
     TESTS.iter().filter(|test| test.part == "5C" || test.name == "5R::changes")
@@ -23,7 +25,7 @@ fn run<R: Raft>(test: &Test) -> TestRun {
 #[track_caller]
 fn assert_each_test_finds<R: Raft>(breach: Breach) {
     for run in tests().map(run::<R>) {
-        assert_eq!(run.violation.map(|it| it.breach), Some(breach), "{}", run.text);
+        assert_eq!(run.breach(), Some(breach), "{}", run.text());
     }
 }
 
@@ -104,18 +106,17 @@ fn servers_that_do_not_exist_get_a_failure_and_a_picture() {
     let test = tests().next().expect("a test");
     let config = RunConfig::virtual_time(1);
     let submission = Submission::of::<Unfinished<IMPOSSIBLE_VOTERS>>();
-    let (run, picture) = run_with_picture(Battery::of(TESTS), test, submission, &config);
-    assert_eq!(run.violation.map(|it| it.breach), Some(Breach::VOTERS_UNKNOWN), "{}", run.text);
+    let (run, picture) = runner(test, submission, &config).run_with_picture();
+    assert_eq!(run.breach(), Some(Breach::VOTERS_UNKNOWN), "{}", run.text());
     assert!(picture.failure.contains("\nvoters  {0, 1, 2} at the start"), "{}", picture.failure);
 }
 
 #[test]
 fn the_picture_shows_who_votes_at_each_moment() {
     let test = tests().find(|test| test.name == "5C::grow_and_shrink").expect("a test");
-    let test = Test { is_control: true, ..*test };
     let config = RunConfig::virtual_time(1);
     let submission = Submission::of::<extended_raft::Raft>();
-    let (_, picture) = run_with_picture(Battery::of(TESTS), &test, submission, &config);
+    let (_, picture) = control(test, submission, &config).run_with_picture();
     let of = |lane| {
         picture.events.iter().filter(move |event| event.lane == lane).map(|event| &event.now)
     };

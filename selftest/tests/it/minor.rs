@@ -1,13 +1,14 @@
 //! A failure without observable harm counts as minor, and must not hide harm later in the run.
 
-use lab_harness::Approach;
 use lab_harness::cluster::{Lab, Net, ScriptedPeers};
 use lab_harness::messages::EntryId;
+use lab_harness::{Approach, TestRun};
 use lab_record::MinorKind;
-use lab_tests::{Breach, Submission, Test, TestRun, Verdict, Violation, run_test};
+use lab_tests::{Breach, Submission, Test, Verdict, Violation};
 use labrt_host::{LockWatch, RunConfig};
 
 use crate::broken::{BreaksAnAssertion, Lags, VotesForAll, submission};
+use crate::common::{control, run_test};
 
 fn test(scenario: fn(&Lab)) -> Test {
     Test::new("2H::minor", "", &["P1"], scenario).naming_costs()
@@ -15,7 +16,7 @@ fn test(scenario: fn(&Lab)) -> Test {
 
 fn failed(test: Test, submission: Submission) -> TestRun {
     let run = run_test(&test, submission, &RunConfig::virtual_time(7));
-    assert_eq!(run.verdict, Verdict::Fail, "{}", run.text);
+    assert_eq!(run.verdict(), Verdict::Fail, "{}", run.text());
     run
 }
 
@@ -32,7 +33,7 @@ fn a_latent_violation_is_minor_and_says_what_could_go_wrong() {
     let idle = test(|lab| lab.cluster(3, Net::Reliable).sleep_ms(2000));
     let run = failed(idle, submission::<VotesForAll<false>>());
     for text in ["minor   this is a latent violation", "after a crash", "found at 0.100 s"] {
-        assert!(run.text.contains(text), "{text}\n{}", run.text);
+        assert!(run.text().contains(text), "{text}\n{}", run.text());
     }
 }
 
@@ -43,8 +44,8 @@ fn harm_behind_a_latent_violation_costs_in_full_and_is_not_blamed_on_a_habit() {
         find(lab, Breach::APPLIED_TWICE);
     });
     let run = failed(harmful, submission::<VotesForAll<false>>());
-    assert!(!run.is_minor() && run.text.contains("\nother "), "{}", run.text);
-    assert_eq!(run.rule, None, "{}", run.text);
+    assert!(!run.is_minor() && run.text().contains("\nother "), "{}", run.text());
+    assert_eq!(run.rule(), None, "{}", run.text());
 }
 
 #[test]
@@ -54,8 +55,8 @@ fn a_violation_that_a_run_has_often_survived_is_only_a_guess() {
         find(lab, Breach::TWO_LEADERS);
     }
     // Each server votes for each candidate.
-    let rule = |scenario| failed(test(scenario), submission::<VotesForAll<true>>()).rule;
-    assert_eq!([rule(harmful::<2>), rule(harmful::<5>)], [Some("E5"), None]);
+    let run = |scenario| failed(test(scenario), submission::<VotesForAll<true>>());
+    assert_eq!([run(harmful::<2>).rule(), run(harmful::<5>).rule()], [Some("E5"), None]);
 }
 
 #[test]
@@ -69,9 +70,14 @@ fn an_assertion_that_fails_after_a_latent_violation_is_only_a_guess() {
     let run = |scenario| {
         failed(Test { rules: &["C1"], ..test(scenario) }, submission::<BreaksAnAssertion>())
     };
-    assert_eq!(run(asserts::<false>).rule, Some("C2"));
+    assert_eq!(run(asserts::<false>).rule(), Some("C2"));
     let damaged = run(asserts::<true>);
-    assert_eq!((damaged.rule, &*damaged.guesses), (Some("C1"), &["C2"][..]), "{}", damaged.text);
+    assert_eq!(
+        (damaged.rule(), &*damaged.guesses()),
+        (Some("C1"), &["C2"][..]),
+        "{}",
+        damaged.text()
+    );
 }
 
 #[test]
@@ -138,7 +144,7 @@ fn each_failure_against_scripted_peers_is_minor_unless_messages_are_unreadable()
 }
 
 fn minor_kind(test: Test, submission: Submission) -> Option<MinorKind> {
-    Some(failed(test, submission).failure?.minor?.kind)
+    Some(failed(test, submission).failure()?.minor.as_ref()?.kind)
 }
 
 #[test]
@@ -171,6 +177,10 @@ fn that_is_also_true_against_scripted_peers() {
 
 #[test]
 fn a_control_is_never_minor() {
-    let control = Test { is_control: true, ..test(|lab| find(lab, Breach::TWO_VOTES)) };
-    assert!(!with_reference(control).is_minor(), "the grader would take that for tampering");
+    let test = test(|lab| find(lab, Breach::TWO_VOTES));
+    let run = control(&test, Submission::of::<raft::Raft>(), &RunConfig::virtual_time(1)).run();
+    assert!(
+        run.verdict().is_failure() && !run.is_minor(),
+        "the grader would take that for tampering"
+    );
 }

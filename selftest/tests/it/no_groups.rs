@@ -4,11 +4,13 @@
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU32, Ordering::Relaxed};
 
-use lab_harness::Approach;
 use lab_harness::random::wide::{self, Trial};
-use lab_tests::{Submission, TESTS, Test, TestRun, Verdict, run_test};
+use lab_harness::{Approach, TestRun};
+use lab_tests::{Submission, TESTS, Test, Verdict};
 use labapi::{Controller, Directory, SHARD_COUNT, ShardKvClerk, shard_of};
 use labrt_host::RunConfig;
+
+use crate::common::run_test;
 
 /// The total number of appends that the clerks have dropped, indexed by `LOSSES`.
 static LOST: [AtomicU32; 3] = [const { AtomicU32::new(0) }; 3];
@@ -67,12 +69,12 @@ fn run<const LOSSES: usize>() -> TestRun {
 #[test]
 fn a_shard_may_lose_the_first_write_after_all_groups_have_left() {
     let run = run::<1>();
-    assert_eq!(run.verdict, Verdict::Pass, "{}", run.text);
+    assert_eq!(run.verdict(), Verdict::Pass, "{}", run.text());
 }
 
 #[test]
 fn a_shard_that_loses_a_second_write_is_named() {
-    let text = run::<2>().text;
+    let text = run::<2>().text();
     let headline = "4R::wide_world FAIL  no read returns an acknowledged append\n";
     assert!(text.starts_with(headline), "{text}");
     assert!(text.contains("leaves it without an owner") && !text.contains("group 0"), "{text}");

@@ -1,9 +1,11 @@
 //! The picture of a run and the text of its failure agree.
 
-use lab_harness::{Battery, Submission, Test, run_with_picture};
+use lab_harness::Submission;
 use lab_picture::{Picture, Standing};
 use lab_tests::TESTS;
 use labrt_host::RunConfig;
+
+use crate::common::control;
 
 /// Derives from the picture each server's term, and how the server's line in the failure's text
 /// must end.
@@ -32,15 +34,14 @@ fn servers(picture: &Picture) -> Vec<(u64, String)> {
 fn the_text_and_the_picture_show_the_same_servers() {
     for name in ["2X::one_vote", "2B::rejoin", "2C::persist2", "2D::snapshot_install"] {
         let test = TESTS.iter().find(|test| test.name == name).expect("a test of the table");
-        let test = Test { is_control: true, ..*test };
         let submission = Submission::of::<::raft::Raft>();
         let config = RunConfig::virtual_time(7);
-        let (run, picture) = run_with_picture(Battery::of(TESTS), &test, submission, &config);
-        let lines = run.failure.expect("a control fails").servers;
-        assert_eq!(lines.len(), picture.servers, "{}", run.text);
+        let (run, picture) = control(test, submission, &config).run_with_picture();
+        let lines = &run.failure().expect("a control fails").servers;
+        assert_eq!(lines.len(), picture.servers, "{}", run.text());
         for (line, (term, end)) in lines.iter().zip(servers(&picture)) {
             let is_same = line.contains(&format!(" term {term},")) && line.ends_with(&end);
-            assert!(is_same, "the picture shows term {term}{end}:\n{}", run.text);
+            assert!(is_same, "the picture shows term {term}{end}:\n{}", run.text());
         }
     }
 }

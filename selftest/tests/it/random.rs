@@ -1,9 +1,11 @@
 //! The failure of a randomized test is shrunk, and can be repeated.
 
-use lab_harness::Approach;
 use lab_harness::cluster::Lab;
-use lab_tests::{Breach, Submission, Test, TestRun, Verdict, run_test};
+use lab_harness::{Approach, TestRun};
+use lab_tests::{Breach, Submission, Test, Verdict};
 use labrt_host::RunConfig;
+
+use crate::common::run_test;
 
 const TRIALS: u32 = 100;
 
@@ -31,14 +33,19 @@ fn needs_two_steps(lab: &Lab) {
 fn a_failure_is_shrunk_and_its_seed_repeats_it() {
     let test = Test::new("2H::two_steps", "", &["P1"], needs_two_steps);
     let failed = run(test, TRIALS, 1);
-    assert_eq!((failed.verdict, failed.fault_count), (Verdict::Fail, 2), "{}", failed.text);
-    assert!(
-        failed.text.contains("  step 7\n") && failed.text.contains("  step 23\n"),
+    assert_eq!(
+        (failed.verdict(), failed.findings.steps.taken_numbers().len()),
+        (Verdict::Fail, 2),
         "{}",
-        failed.text
+        failed.text()
+    );
+    assert!(
+        failed.text().contains("  step 7\n") && failed.text().contains("  step 23\n"),
+        "{}",
+        failed.text()
     );
 
-    let seed = failed.text.lines().find_map(|line| line.split_once("--seed ")?.1.parse().ok());
+    let seed = failed.text().lines().find_map(|line| line.split_once("--seed ")?.1.parse().ok());
     let again = run(test, 1, seed.expect("the text has a command"));
-    assert_eq!((again.text, again.event_hash), (failed.text, failed.event_hash));
+    assert_eq!((again.text(), again.event_hash), (failed.text(), failed.event_hash));
 }

@@ -50,7 +50,7 @@ fn run<B: Behaviour>() {
     let limits = Limits { stuck: std::time::Duration::from_millis(250), ..Limits::default() };
     let test = lab_tests::TESTS.iter().find(|test| test.name == "2A::initial_election");
     let config = RunConfig { limits, ..RunConfig::virtual_time(7) };
-    lab_tests::run_test(test.expect("a test"), submission::<B>(), &config);
+    crate::common::run_test(test.expect("a test"), submission::<B>(), &config);
 }
 
 /// Calls `run` in a child process, which the run must end, and returns that process's output. A

@@ -2,11 +2,13 @@
 
 use std::sync::Arc;
 
-use lab_harness::{Battery, run_with_picture};
-use lab_tests::{Submission, TESTS, Test, TestRun, Verdict, run_test};
+use lab_harness::TestRun;
+use lab_tests::{Submission, TESTS, Test, Verdict};
 use labapi::{Config, Controller, CtrlerClerk, Directory, GroupId, Groups, ShardKvClerk};
 use labrpc::ClientEnd;
 use labrt_host::RunConfig;
+
+use crate::common::{is_in_lab, run_test, runner};
 
 fn with_clerks<A: CtrlerClerk, K: ShardKvClerk>() -> Submission {
     Submission::of::<::raft::Raft>()
@@ -70,7 +72,7 @@ impl CtrlerClerk for Immovable {
 fn a_seed_repeats_a_run_of_several_groups() {
     for name in ["4B::unreliable2", "4X::repeated_transfers", "4R::controller"] {
         let runs = [(); 2].map(|()| run(name, with_clerks::<shardctrler::Clerk, shardkv::Clerk>()));
-        assert_eq!(runs[0].verdict, Verdict::Pass, "{}", runs[0].text);
+        assert_eq!(runs[0].verdict(), Verdict::Pass, "{}", runs[0].text());
         assert_eq!(runs[0].event_hash, runs[1].event_hash, "{name} took other steps");
     }
 }
@@ -80,33 +82,33 @@ fn a_mistake_in_the_controller_costs_nothing_in_the_groups() {
     let submission = with_clerks::<Immovable, shardkv::Clerk>();
     let failed = run("4A::moves", submission);
     let headline = "4A::moves FAIL  a query misses a change that had finished before it\n";
-    assert!(failed.text.starts_with(headline), "{}", failed.text);
-    assert_eq!(run("4B::join_leave", submission).verdict, Verdict::Pass);
+    assert!(failed.text().starts_with(headline), "{}", failed.text());
+    assert_eq!(run("4B::join_leave", submission).verdict(), Verdict::Pass);
 }
 
 #[test]
 fn a_submission_without_part_4_passes_none_of_its_tests() {
-    for test in TESTS.iter().filter(|test| test.needs_sharding) {
+    for test in TESTS.iter().filter(|test| is_in_lab(test, '4')) {
         let run = run(test.name, Submission::of::<::raft::Raft>());
-        assert_eq!(run.verdict, Verdict::Fail, "{}", run.text);
-        assert!(run.text.contains("this battery was built without a shard"), "{}", run.text);
+        assert_eq!(run.verdict(), Verdict::Fail, "{}", run.text());
+        assert!(run.text().contains("this battery was built without a shard"), "{}", run.text());
     }
 }
 
 #[test]
 fn the_text_and_the_picture_of_a_doubled_value_show_the_path_of_its_shard() {
-    let (run, picture) = run_with_picture(
-        Battery::of(TESTS),
+    let (run, picture) = runner(
         test("4B::join_leave"),
         with_clerks::<shardctrler::Clerk, Doubling>(),
         &RunConfig::virtual_time(1),
-    );
+    )
+    .run_with_picture();
     assert!(
-        run.text.starts_with("4B::join_leave FAIL  a write takes effect twice\n"),
+        run.text().starts_with("4B::join_leave FAIL  a write takes effect twice\n"),
         "{}",
-        run.text
+        run.text()
     );
-    assert_eq!(run.guesses, ["M7"], "the clerk has changed its request");
+    assert_eq!(run.guesses(), ["M7"], "the clerk has changed its request");
 
     let names: Vec<&str> = picture.groups.iter().map(|group| group.name.as_str()).collect();
     assert_eq!(names, ["group 100", "group 101"]);
@@ -116,5 +118,5 @@ fn the_text_and_the_picture_of_a_doubled_value_show_the_path_of_its_shard() {
     let has = |text: &str| path.steps.iter().any(|step| step.words.contains(text));
     assert!(has("group 100 answers append `x 0 10 y` of client 0"), "{path:?}");
     assert!(has("configuration 3 moves it from group 100 to group 101"), "{path:?}");
-    assert!(path.lines().iter().all(|line| run.text.contains(line)), "{}", run.text);
+    assert!(path.lines().iter().all(|line| run.text().contains(line)), "{}", run.text());
 }

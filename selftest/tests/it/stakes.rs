@@ -1,12 +1,13 @@
 //! Which violations fail which tests, and that a pass requires the test's precondition.
 
-use lab_harness::Approach;
 use lab_harness::cluster::{KvSetup, Lab, Net};
 use lab_harness::rules::check_at_most;
-use lab_tests::{Breach, Submission, TESTS, Test, TestRun, Verdict, run_test};
+use lab_harness::{Approach, TestRun};
+use lab_tests::{Breach, Submission, TESTS, Test, Verdict};
 use labrt_host::RunConfig;
 
 use crate::broken::{VotesForAll, submission};
+use crate::common::run_test;
 
 fn run(test: Test, submission: Submission) -> TestRun {
     run_test(&test, submission, &RunConfig::virtual_time(7))
@@ -35,43 +36,43 @@ fn a_hazard_fails_the_aimed_tests_that_name_it_and_the_random_runs() {
     let aimed = idle(&["K1"]).failing_for(&[Breach::UNSAVED_TERM]);
     let random = idle(&["K1"]).with_approach(Approach::Random { trials: 1 });
     for run in [aimed, random].map(without_saves) {
-        assert_eq!((run.verdict, run.rule), (Verdict::Fail, Some("P1")), "{}", run.text);
+        assert_eq!((run.verdict(), run.rule()), (Verdict::Fail, Some("P1")), "{}", run.text());
     }
 }
 
 #[test]
 fn an_aimed_test_that_names_no_breaches_fails_for_the_hazards_of_its_rules() {
-    assert_eq!(without_saves(idle(&["P1"])).verdict, Verdict::Fail);
-    assert_eq!(without_saves(idle(&["P1"]).failing_for(&[])).verdict, Verdict::Pass);
+    assert_eq!(without_saves(idle(&["P1"])).verdict(), Verdict::Fail);
+    assert_eq!(without_saves(idle(&["P1"]).failing_for(&[])).verdict(), Verdict::Pass);
     assert!(!idle(&["A2"]).fails_for(Breach::UNSAVED_ENTRIES), "A2 is only a hint of this hazard");
 }
 
 #[test]
 fn a_hazard_fails_no_classic_test() {
     let run = without_saves(idle_then_restart(&["P1"]).with_approach(Approach::Classic));
-    assert_eq!(run.verdict, Verdict::Pass, "{}", run.text);
+    assert_eq!(run.verdict(), Verdict::Pass, "{}", run.text());
 }
 
 #[test]
 fn elsewhere_a_hazard_is_one_warning_that_names_a_test_which_it_fails() {
     let passed = without_saves(idle_then_restart(&["K1"]));
-    assert_eq!(passed.verdict, Verdict::Pass, "{}", passed.text);
-    let is_it = |note: &&String| note.starts_with("warning: a server sends a term that it has not");
-    let warnings: Vec<_> = passed.notes.iter().filter(is_it).collect();
+    assert_eq!(passed.verdict(), Verdict::Pass, "{}", passed.text());
+    let is_it = |note: &String| note.starts_with("warning: a server sends a term that it has not");
+    let warnings: Vec<_> = passed.notes.iter().map(ToString::to_string).filter(is_it).collect();
     assert_eq!(warnings.len(), 1, "{:?}", passed.notes);
     assert!(warnings[0].contains("(rule P1)"), "{warnings:?}");
 
     let named = TESTS.iter().find(|test| warnings[0].contains(test.name)).expect("it names a test");
     // This Raft elects nobody, so the test must end before it would fail for that.
     let failed = without_saves(Test { names_costs: false, ..*named });
-    assert_eq!(failed.violation.map(|it| it.breach), Some(Breach::UNSAVED_TERM), "{}", failed.text);
+    assert_eq!(failed.breach(), Some(Breach::UNSAVED_TERM), "{}", failed.text());
 }
 
 #[test]
 fn a_run_without_a_restart_says_nothing_about_saving() {
     let run = without_saves(idle(&["K1"]));
-    assert_eq!(run.verdict, Verdict::Pass, "{}", run.text);
-    assert!(!run.text.contains("save"), "{}", run.text);
+    assert_eq!(run.verdict(), Verdict::Pass, "{}", run.text());
+    assert!(!run.text().contains("save"), "{}", run.text());
 }
 
 fn with_reference(scenario: fn(&Lab)) -> TestRun {
@@ -81,9 +82,9 @@ fn with_reference(scenario: fn(&Lab)) -> TestRun {
 #[test]
 fn a_situation_that_no_seed_reaches_earns_nothing() {
     let run = with_reference(|lab| lab.not_reached("a blue moon"));
-    assert_eq!(run.verdict, Verdict::Fail, "{}", run.text);
-    assert_eq!(run.violation.map(|it| it.breach), Some(Breach::NOT_REACHED));
-    assert!(run.text.contains("it timed out waiting for a blue moon"), "{}", run.text);
+    assert_eq!(run.verdict(), Verdict::Fail, "{}", run.text());
+    assert_eq!(run.breach(), Some(Breach::NOT_REACHED));
+    assert!(run.text().contains("it timed out waiting for a blue moon"), "{}", run.text());
 }
 
 #[test]
@@ -96,8 +97,8 @@ fn a_seed_that_misses_the_situation_costs_nothing() {
     let run =
         |seed| run_test(&test, Submission::of::<raft::Raft>(), &RunConfig::virtual_time(seed));
     let runs: Vec<TestRun> = (0..10).map(run).collect();
-    assert!(runs.iter().all(|run| run.verdict == Verdict::Pass), "another seed reaches it");
-    assert!(runs.iter().any(|run| run.text.contains("another seed was used")), "it says so");
+    assert!(runs.iter().all(|run| run.verdict() == Verdict::Pass), "another seed reaches it");
+    assert!(runs.iter().any(|run| run.text().contains("another seed was used")), "it says so");
 }
 
 #[test]
@@ -108,8 +109,13 @@ fn each_group_of_a_run_has_its_own_checkers() {
             cluster.agree(3);
         }
     });
-    assert_eq!((passed.verdict, passed.figures.peer_count), (Verdict::Pass, 6), "{}", passed.text);
-    assert_eq!(passed.notes, [""; 0]);
+    assert_eq!(
+        (passed.verdict(), passed.findings.figures.peer_count),
+        (Verdict::Pass, 6),
+        "{}",
+        passed.text()
+    );
+    assert_eq!(passed.notes, []);
 
     let test = Test::new("2H::second", "", &["P1"], |lab| {
         let first = lab.cluster(3, Net::Reliable);
@@ -117,7 +123,7 @@ fn each_group_of_a_run_has_its_own_checkers() {
         lab.cluster(3, Net::Reliable).sleep_ms(2000);
     });
     let failed = run(test, submission::<VotesForAll<false>>());
-    assert!(failed.text.contains("these are servers of group 1"), "{}", failed.text);
+    assert!(failed.text().contains("these are servers of group 1"), "{}", failed.text());
 }
 
 fn wasteful() -> Test {
@@ -131,17 +137,17 @@ fn a_cost_fails_only_the_tests_that_name_it() {
     for approach in [Approach::Classic, Approach::Aimed, Approach::Random { trials: 1 }] {
         let test = wasteful().with_approach(approach).naming_costs();
         let passed = without_saves(test);
-        assert_eq!(passed.verdict, Verdict::Pass, "{}", passed.text);
-        assert!(passed.text.contains("this can fail 4A::minimal_joins"), "{}", passed.text);
+        assert_eq!(passed.verdict(), Verdict::Pass, "{}", passed.text());
+        assert!(passed.text().contains("this can fail 4A::minimal_joins"), "{}", passed.text());
         let aimed = test.failing_for(&[Breach::TOO_MANY_MOVES]);
-        assert_eq!(without_saves(aimed).verdict, Verdict::Fail);
+        assert_eq!(without_saves(aimed).verdict(), Verdict::Fail);
     }
 }
 
 #[test]
 fn an_instructors_test_fails_for_each_cost_that_it_checks() {
     for test in [wasteful(), wasteful().failing_for(&[])] {
-        assert_eq!(without_saves(test).verdict, Verdict::Fail);
+        assert_eq!(without_saves(test).verdict(), Verdict::Fail);
     }
 }
 
@@ -164,7 +170,7 @@ fn a_client_is_not_blamed_for_a_request_that_the_test_holds() {
     }
     let breach = |scenario| {
         let service = Submission::of::<raft::Raft>().with_kv::<kvraft::KvServer, kvraft::Clerk>();
-        run(Test::new("3H::waits", "", &["K2"], scenario), service).violation.map(|it| it.breach)
+        run(Test::new("3H::waits", "", &["K2"], scenario), service).breach()
     };
     assert_eq!(breach(waits::<true>), Some(Breach::NOT_REACHED));
     assert_eq!(breach(waits::<false>), Some(Breach::OPERATION_HANGS));

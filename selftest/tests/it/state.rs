@@ -3,20 +3,21 @@
 use std::fmt::{self, Debug};
 
 use lab_harness::cluster::{Lab, Net};
-use lab_harness::{Battery, Submission, Test, TestRun, run_with_picture};
+use lab_harness::{Submission, Test, TestRun};
 use lab_picture::{Picture, UpdateKind};
 use lab_record::{Failure, FieldChange};
-use lab_tests::{TESTS, run_test};
+use lab_tests::TESTS;
 use labrt_host::RunConfig;
 
 use crate::broken::{DeliversNothing, Extra, Shows, StartsForEver, submission};
+use crate::common::{run_test, runner};
 
 fn named(name: &str) -> &'static Test {
     TESTS.iter().find(|test| test.name == name).expect("a test of the table")
 }
 
 fn drawn(test: &Test, submission: Submission) -> (TestRun, Picture) {
-    run_with_picture(Battery::of(TESTS), test, submission, &RunConfig::virtual_time(7))
+    runner(test, submission, &RunConfig::virtual_time(7)).run_with_picture()
 }
 
 fn with_extra<T: Extra>() -> (TestRun, Picture) {
@@ -24,7 +25,7 @@ fn with_extra<T: Extra>() -> (TestRun, Picture) {
 }
 
 fn failure(run: &TestRun) -> &Failure {
-    run.failure.as_ref().expect("the test fails")
+    run.failure().as_ref().expect("the test fails")
 }
 
 fn change<'a>(run: &'a TestRun, field: &str) -> Option<&'a FieldChange> {
@@ -38,7 +39,7 @@ impl Extra for Plain {}
 #[test]
 fn a_step_has_the_fields_that_it_has_changed_each_with_its_line() {
     let (run, picture) = with_extra::<Plain>();
-    let commit = change(&run, "commit_index").expect(&run.text);
+    let commit = change(&run, "commit_index").expect(&run.text());
     assert_eq!([&commit.before, &commit.after], ["0", "1"]);
     let (file, line) = commit.source.as_ref().and_then(|it| it.split_once(':')).expect("a line");
     let source = std::fs::read_to_string(format!("{}/../{file}", env!("CARGO_MANIFEST_DIR")));
@@ -53,7 +54,7 @@ fn a_step_has_the_fields_that_it_has_changed_each_with_its_line() {
 #[test]
 fn a_run_that_passes_records_no_state() {
     let (run, picture) = drawn(named("2B::basic_agree"), Submission::of::<raft::Raft>());
-    assert!(run.failure.is_none() && picture.states.is_empty(), "{}", run.text);
+    assert!(run.failure().is_none() && picture.states.is_empty(), "{}", run.text());
 }
 
 #[derive(Default)]
@@ -80,18 +81,21 @@ fn no_debug_changes_the_verdict_or_the_hash_and_the_report_says_what_it_lacks() 
     let (panics, _) = with_extra::<Panics>();
     let (draws, picture) = with_extra::<DrawsNumbers>();
     for run in [&panics, &draws] {
-        assert_eq!((run.event_hash, &run.violation), (plain.event_hash, &plain.violation));
+        assert_eq!(
+            (run.event_hash, &run.findings.violation),
+            (plain.event_hash, &plain.findings.violation)
+        );
         assert_eq!(
             failure(run).trail.len(),
             failure(&plain).trail.len(),
             "{}{}",
-            run.text,
-            plain.text
+            run.text(),
+            plain.text()
         );
     }
-    assert!(panics.text.contains("its `Debug` panics or waits"), "{}", panics.text);
+    assert!(panics.text().contains("its `Debug` panics or waits"), "{}", panics.text());
     assert!(change(&panics, "commit_index").is_some(), "the other state is still there");
-    assert!(draws.text.contains("to format it changes the run"), "{}", draws.text);
+    assert!(draws.text().contains("to format it changes the run"), "{}", draws.text());
     assert!(picture.states.is_empty(), "they would be those of another run");
 }
 
@@ -136,9 +140,9 @@ impl Extra for FallingTerm {
 fn a_violated_invariant_neither_fails_a_test_nor_explains_an_unrelated_failure() {
     let shows = submission::<Shows<FallingTerm>>();
     let passed = run_test(named("2A::initial_election"), shows, &RunConfig::virtual_time(7));
-    assert!(passed.failure.is_none(), "{}", passed.text);
+    assert!(passed.failure().is_none(), "{}", passed.text());
     let (run, _) = with_extra::<FallingTerm>();
-    assert_eq!(failure(&run).wrong_write, None, "{}", run.text);
+    assert_eq!(failure(&run).wrong_write, None, "{}", run.text());
 }
 
 #[test]
@@ -154,8 +158,8 @@ fn large_logs_keep_the_steps_of_the_trail_and_say_what_is_left_out() {
     }
     let test = Test::new("my::large", "large", &[], scenario);
     let (run, picture) = drawn(&test, submission::<DeliversNothing<false>>());
-    assert!(change(&run, "commit_index").is_some(), "{}", run.text);
-    assert!(run.text.contains("too large to record in full"), "{}", run.text);
+    assert!(change(&run, "commit_index").is_some(), "{}", run.text());
+    assert!(run.text().contains("too large to record in full"), "{}", run.text());
     assert!(lab_picture::page(&picture).len() < 2_000_000);
     assert!(picture.states.iter().any(|update| update.kind == UpdateKind::Unknown));
     assert_ne!(picture.states.last().map(|update| update.kind), Some(UpdateKind::Unknown));
@@ -164,8 +168,8 @@ fn large_logs_keep_the_steps_of_the_trail_and_say_what_is_left_out() {
 #[test]
 fn a_stuck_call_begins_with_the_line_where_it_waits() {
     let (run, _) = drawn(named("2B::basic_agree"), submission::<StartsForEver>());
-    let first = failure(&run).trail.first().expect(&run.text);
-    assert!(first.words.starts_with("`start` of server"), "{}", run.text);
-    assert!(first.source.as_ref().is_some_and(|it| it.contains("broken/mod.rs")), "{}", run.text);
+    let first = failure(&run).trail.first().expect(&run.text());
+    assert!(first.words.starts_with("`start` of server"), "{}", run.text());
+    assert!(first.source.as_ref().is_some_and(|it| it.contains("broken/mod.rs")), "{}", run.text());
     assert_eq!(failure(&run).focus.first(), first.source.as_ref());
 }

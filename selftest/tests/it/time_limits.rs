@@ -3,10 +3,10 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use lab_harness::Approach;
 use lab_harness::cluster::{Lab, Net};
 use lab_harness::rules::check_at_most;
-use lab_tests::{Breach, Submission, Test, run_test};
+use lab_harness::{Approach, Runner, Settings};
+use lab_tests::{Breach, Submission, Test};
 use labapi::{ApplyMsg, NotLeader, Persister, Started};
 use labrpc::ClientEnd;
 use labrt::channel::{Sender, bounded};
@@ -14,6 +14,7 @@ use labrt::sync::Mutex;
 use labrt_host::{RunConfig, Stalls};
 
 use crate::broken::StartsForEver;
+use crate::common::{run_test, runner};
 use crate::idle::{Behaviour, submission};
 
 fn targeted(scenario: fn(&Lab)) -> Test {
@@ -23,12 +24,17 @@ fn targeted(scenario: fn(&Lab)) -> Test {
 /// The violation that fails the test, if one does.
 fn breach(test: Test, submission: Submission) -> Option<Breach> {
     let run = run_test(&test, submission, &RunConfig::virtual_time(1));
-    assert_eq!(run.verdict.is_failure(), run.violation.is_some(), "{}", run.text);
-    run.violation.map(|violation| violation.breach)
+    assert_eq!(run.verdict().is_failure(), run.findings.violation.is_some(), "{}", run.text());
+    run.breach()
 }
 
 fn reference() -> Submission {
     Submission::of::<raft::Raft>()
+}
+
+fn breach_without_amounts(test: Test) -> Option<Breach> {
+    let settings = Settings { ignores_amounts: true, ..Settings::default() };
+    Runner { settings, ..runner(&test, reference(), &RunConfig::virtual_time(1)) }.run().breach()
 }
 
 #[test]
@@ -55,13 +61,12 @@ fn a_run_that_ignores_counts_goes_on_to_its_other_checks() {
     }
     let counts = targeted(|lab| exceeds(lab, Breach::TOO_MANY_RPCS));
     assert_eq!(breach(counts, reference()), Some(Breach::TOO_MANY_RPCS));
-    assert_eq!(breach(Test { ignores_amounts: true, ..counts }, reference()), None);
+    assert_eq!(breach_without_amounts(counts), None);
     let is_slow = targeted(|lab| {
         exceeds(lab, Breach::TOO_MANY_RPCS);
         exceeds(lab, Breach::OPERATIONS_TOO_SLOW);
     });
-    let ignoring = Test { ignores_amounts: true, ..is_slow };
-    assert_eq!(breach(ignoring, reference()), Some(Breach::OPERATIONS_TOO_SLOW));
+    assert_eq!(breach_without_amounts(is_slow), Some(Breach::OPERATIONS_TOO_SLOW));
 }
 
 /// A Raft whose `start` takes no time, but has many critical sections that a stall can hit.

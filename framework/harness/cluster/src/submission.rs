@@ -199,6 +199,11 @@ impl Submission {
         Self { owes_maybe: true, ..self }
     }
 
+    /// Whether the submission is declared to lack this capability.
+    pub fn lacks(&self, capability: Capability) -> bool {
+        self.lacks.contains(&capability)
+    }
+
     /// Declares that the submission `lacks` these capabilities. Run only the tests that need none
     /// of them.
     #[doc(hidden)]

@@ -3,7 +3,7 @@
 //! Harmless latent violations occur in most runs, so coming first is not enough: the module `link`
 //! must also connect the violation to the failure.
 
-use lab_cluster::Notes;
+use lab_cluster::Findings;
 use lab_rules::{Breach, Severity, Violation};
 use labrt_host::FailureKind;
 
@@ -33,52 +33,53 @@ pub(crate) fn choose<'a>(
     proven: Option<RuleId>,
     guesses: &[Guess],
 ) -> Option<Earlier<'a>> {
-    let notes = run.notes;
+    let findings = run.findings;
     // An assertion in correct code can fail because of the damage that a latent violation has done.
     // Next to any other proof, a latent violation may be a second bug.
     if proven.is_some() && run.failure.kind != FailureKind::Panic {
-        return linked(run).find(|it| leads_to_violation(it, notes)).map(Earlier::BeforeProof);
+        return linked(run).find(|it| leads_to_violation(it, findings)).map(Earlier::BeforeProof);
     }
     let origin = provoked(run).or_else(|| with_common_rule(run));
     if let Some(origin) = origin.or_else(|| replaced_entries(run)) {
         return Some(Earlier::Origin(origin));
     }
     // A service has many ways to fail while its Raft shows harmless latent violations.
-    if notes.has_clients || guesses.first().is_some_and(Guess::is_strong) {
+    if findings.setup.has_clients || guesses.first().is_some_and(Guess::is_strong) {
         return None;
     }
     let can_cause = |earlier: &&Violation| {
-        let rules = notes.violation.as_ref().map_or(&[][..], |it| it.breach.rules);
-        let is_safety = notes.violation.as_ref().is_some_and(|it| it.breach.is_safety());
+        let rules = findings.violation.as_ref().map_or(&[][..], |it| it.breach.rules);
+        let is_safety = findings.violation.as_ref().is_some_and(|it| it.breach.is_safety());
         is_safety && earlier.breach.rules.first().is_some_and(|rule| rules.contains(rule))
     };
-    linked(run).next().or_else(|| latent(notes).find(can_cause)).map(Earlier::Possible)
+    linked(run).next().or_else(|| latent(findings).find(can_cause)).map(Earlier::Possible)
 }
 
 fn linked<'a>(run: &Run<'a>) -> impl Iterator<Item = &'a Violation> {
-    latent(run.notes).filter(|earlier| is_linked(earlier, run))
+    latent(run.findings).filter(|earlier| is_linked(earlier, run))
 }
 
 /// The earlier latent violations that can have had an effect, in order.
-fn latent(notes: &Notes) -> impl Iterator<Item = &Violation> {
-    let has_cause = notes.violation.as_ref().is_none_or(|it| !it.breach.rules.is_empty());
+fn latent(findings: &Findings) -> impl Iterator<Item = &Violation> {
+    let has_cause = findings.violation.as_ref().is_none_or(|it| !it.breach.rules.is_empty());
     let has_effect = |breach: Breach| match breach {
         // The harness's own service tolerates a stale snapshot.
         Breach::STALE_SNAPSHOT => false,
         _ => {
-            breach.severity == Severity::Hazard && (notes.has_lost_state || !breach.is_missing_save)
+            breach.severity == Severity::Hazard
+                && (findings.has_lost_state || !breach.is_missing_save)
         }
     };
-    notes.warnings.iter().filter(move |it| has_cause && has_effect(it.breach))
+    findings.warnings.iter().filter(move |it| has_cause && has_effect(it.breach))
 }
 
 /// Whether the server that failed also made the `earlier` violation, and its rule can cause the
 /// failure.
-fn leads_to_violation(earlier: &Violation, notes: &Notes) -> bool {
-    let Some(last) = &notes.violation else { return false };
+fn leads_to_violation(earlier: &Violation, findings: &Findings) -> bool {
+    let Some(last) = &findings.violation else { return false };
     let server = |it: &Violation| it.act_in_run()?.server();
     !earlier.breach.is_missing_save
-        && !notes.frequent_hazards.contains(&earlier.breach)
+        && !findings.frequent_hazards.contains(&earlier.breach)
         && server(earlier).is_some_and(|it| Some(it) == server(last))
         && earlier.breach.rules.first().is_some_and(|it| last.breach.rules.contains(it))
 }
@@ -91,30 +92,33 @@ fn provoked<'a>(run: &Run<'a>) -> Option<&'a Violation> {
 /// The first linked violation that is rare in this run, and shares a rule with the failure or the
 /// test.
 fn with_common_rule<'a>(run: &Run<'a>) -> Option<&'a Violation> {
-    let suspects = run.notes.violation.as_ref().map_or(Vec::new(), Violation::rules);
+    let suspects = run.findings.violation.as_ref().map_or(Vec::new(), Violation::rules);
     let is_common = |rule: &&str| suspects.contains(rule) || run.test.targets(rule);
     linked(run).find(|it| {
-        !run.notes.frequent_hazards.contains(&it.breach) && it.breach.rules.iter().any(is_common)
+        !run.findings.frequent_hazards.contains(&it.breach) && it.breach.rules.iter().any(is_common)
     })
 }
 
 /// The linked step in which a follower took the entries of a deposed leader, if the failure shows a
 /// wrong log. The rules of that violation are about terms, so it shares none with the failure.
 fn replaced_entries<'a>(run: &Run<'a>) -> Option<&'a Violation> {
-    if run.notes.violation.as_ref()?.breach != Breach::DIFFERENT_COMMANDS {
+    if run.findings.violation.as_ref()?.breach != Breach::DIFFERENT_COMMANDS {
         return None;
     }
     linked(run).find(|it| it.breach == Breach::STALE_LEADER_ACCEPTED)
 }
 
 /// The most severe missing save that can cause the failure, and the rule that explains both.
-pub(crate) fn missing_save(notes: &Notes) -> Option<(Breach, RuleId)> {
-    let rules = notes.violation.as_ref()?.breach.rules;
+pub(crate) fn missing_save(findings: &Findings) -> Option<(Breach, RuleId)> {
+    let rules = findings.violation.as_ref()?.breach.rules;
     let with_common_rule = |breach: Breach| {
         let rule = breach.rules.iter().find(|rule| rules.contains(rule))?;
         Some((breach, RuleId::parse(rule)?))
     };
-    let unsaved =
-        notes.warnings.iter().map(|warning| warning.breach).filter(|breach| breach.is_missing_save);
+    let unsaved = findings
+        .warnings
+        .iter()
+        .map(|warning| warning.breach)
+        .filter(|breach| breach.is_missing_save);
     unsaved.filter_map(with_common_rule).min_by_key(|(it, _)| it.severity != Severity::Hazard)
 }

@@ -93,14 +93,14 @@ impl Run<'_> {
 
         let mut unsaved = None;
         if earlier.is_none() && evidence.has_lost_write {
-            unsaved = earlier::missing_save(self.notes);
+            unsaved = earlier::missing_save(self.findings);
         }
         if let Some((_, rule)) = unsaved {
             suspects.reasons.add_origin(rule);
         }
         suspects.add_evidence(&mut evidence, breach);
         if self.has_provoked() {
-            suspects.reasons.add_test(&self.test, self.notes.suspect);
+            suspects.reasons.add_test(&self.test, self.findings.setup.suspect);
         }
         suspects.remove_impossible(self);
 

@@ -32,12 +32,12 @@ impl Harm {
     /// The harm of `violation`, or else of the panic that has ended the run.
     pub(crate) fn of(run: &Run<'_>, violation: Option<&Violation>) -> Self {
         let act = violation.and_then(Violation::act_in_run);
-        let mut names = run.notes.groups.iter().flat_map(|members| &members.names);
+        let mut names = run.findings.groups.iter().flat_map(|members| &members.names);
         let lane = match violation {
             Some(_) => act.and_then(Act::server),
             None => names.position(|name| Some(name) == run.failure.machine.as_ref()),
         };
-        let servers = &run.notes.servers;
+        let servers = &run.findings.servers;
         let own = lane.and_then(|lane| servers.get(lane)).map(|status| status.shown.term);
         let highest = servers.iter().map(|status| status.shown.term).max();
         let term = violation.and_then(Violation::term).or(own).or(highest).unwrap_or(0);

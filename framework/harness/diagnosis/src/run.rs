@@ -1,6 +1,6 @@
 //! The input of a diagnosis.
 
-use lab_cluster::Notes;
+use lab_cluster::Findings;
 use lab_rules::Violation;
 use lab_trace::Trace;
 use labrt_host::{Failure, FailureKind, Finding};
@@ -11,10 +11,10 @@ use crate::aim::Aim;
 pub struct Run<'a> {
     /// The runtime's report of how the run ended.
     pub failure: &'a Failure,
-    /// The runtime's earlier findings, such as a wait under a lock.
-    pub findings: &'a [Finding],
+    /// The runtime's earlier warnings, such as a wait under a lock.
+    pub runtime_warnings: &'a [Finding],
     /// The observations of the checkers.
-    pub notes: &'a Notes,
+    pub findings: &'a Findings,
     /// The test that was run.
     pub test: Aim,
     /// The trace of a replay. Without it, there is no trail, and there are fewer reasons for
@@ -25,6 +25,6 @@ pub struct Run<'a> {
 impl<'a> Run<'a> {
     /// The violation that has ended the run. `None` if the runtime has ended it.
     pub(crate) fn violation(&self) -> Option<&'a Violation> {
-        if self.failure.kind == FailureKind::Host { self.notes.violation.as_ref() } else { None }
+        if self.failure.kind == FailureKind::Host { self.findings.violation.as_ref() } else { None }
     }
 }

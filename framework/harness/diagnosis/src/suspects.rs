@@ -1,6 +1,6 @@
 //! The rules that can explain a failure, and the reasons that its symptom gives for them.
 
-use lab_cluster::Notes;
+use lab_cluster::Findings;
 use lab_rules::{Breach, Violation};
 use labrt_host::{Failure, FailureKind};
 
@@ -39,9 +39,9 @@ impl Suspects {
             suspects.add_earlier(earlier, run);
         }
         if let Some(violation) = run.violation() {
-            suspects.add_reasons_of_symptom(violation, run.notes);
+            suspects.add_reasons_of_symptom(violation, run.findings);
         }
-        if !run.notes.voters.is_empty() {
+        if !run.findings.voters.is_empty() {
             suspects.replace_rules_of_fixed_voters();
         }
         suspects
@@ -49,7 +49,7 @@ impl Suspects {
 
     fn of_violation(violation: &Violation, run: &Run<'_>) -> Self {
         let mut rules = Vec::new();
-        if run.notes.shard_notes.is_some() {
+        if run.findings.shard_notes.is_some() {
             // In a sharded service, a move is a likelier cause than the rules of a single group.
             rules = move_rules(violation.breach, run.test.rules);
         }
@@ -97,22 +97,22 @@ impl Suspects {
         }
         self.rules.splice(..0, RuleId::parse_all(&earlier.rules()));
         self.proven = earlier.proven_rule().and_then(RuleId::parse);
-        self.reasons.add_violation(earlier, "the earlier facts", run.notes.suspect);
+        self.reasons.add_violation(earlier, "the earlier facts", run.findings.setup.suspect);
     }
 
     /// Adds the rules of a violation that the run does not link to the failure.
     pub(crate) fn add_other(&mut self, other: &Violation, run: &Run<'_>) {
         self.rules.splice(..0, RuleId::parse_all(&other.rules()));
-        self.reasons.add_violation(other, "the facts under `other`", run.notes.suspect);
-        if !run.notes.voters.is_empty() {
+        self.reasons.add_violation(other, "the facts under `other`", run.findings.setup.suspect);
+        if !run.findings.voters.is_empty() {
             self.replace_rules_of_fixed_voters();
         }
     }
 
-    fn add_reasons_of_symptom(&mut self, violation: &Violation, notes: &Notes) {
-        self.reasons.add_violation(violation, "the facts above", notes.suspect);
+    fn add_reasons_of_symptom(&mut self, violation: &Violation, findings: &Findings) {
+        self.reasons.add_violation(violation, "the facts above", findings.setup.suspect);
         // If only one rule about moves can have a symptom, that symptom is typical of it.
-        if notes.shard_notes.is_some()
+        if findings.shard_notes.is_some()
             && let [only] = move_rules(violation.breach, &[])[..]
         {
             self.reasons.add_fact(only, "the facts above are typical when this rule is broken");
@@ -154,7 +154,8 @@ impl Suspects {
     pub(crate) fn remove_impossible(&mut self, run: &Run<'_>) {
         // The runtime names only rules about threads and locks, or what the submission has asserted.
         if run.violation().is_some() {
-            self.rules.retain(|rule| self.proven == Some(*rule) || is_possible(*rule, run.notes));
+            self.rules
+                .retain(|rule| self.proven == Some(*rule) || is_possible(*rule, run.findings));
         }
     }
 
@@ -167,26 +168,28 @@ impl Suspects {
 }
 
 /// Whether a violation of this rule can be a cause in this run.
-fn is_possible(rule: RuleId, notes: &Notes) -> bool {
-    if notes.is_scripted && OF_LEADERS.contains(&rule) {
+fn is_possible(rule: RuleId, findings: &Findings) -> bool {
+    if findings.setup.is_scripted && OF_LEADERS.contains(&rule) {
         return false;
     }
     match rule {
         P1 => {
-            let is_unsaved = notes.violation.as_ref().is_some_and(|it| it.breach.is_missing_save);
-            notes.has_restarts || is_unsaved
+            let is_unsaved =
+                findings.violation.as_ref().is_some_and(|it| it.breach.is_missing_save);
+            findings.has_restarts() || is_unsaved
         }
-        P2 | P3 => notes.has_restarts,
+        P2 | P3 => findings.has_restarts(),
         N3 => {
-            let mut all = notes.warnings.iter().chain(&notes.violation);
-            notes.has_restarts
-                && (notes.has_snapshots || all.any(|it| it.breach == Breach::APPLIED_AFTER_RESTART))
+            let mut all = findings.warnings.iter().chain(&findings.violation);
+            findings.has_restarts()
+                && (findings.has_snapshots
+                    || all.any(|it| it.breach == Breach::APPLIED_AFTER_RESTART))
         }
-        K8 | M9 => notes.has_snapshots,
+        K8 | M9 => findings.has_snapshots,
         // K10 needs no clients: Raft by itself can be too slow to send a new command.
         K10 => true,
-        _ if rule.letter() == "N" => notes.has_snapshots,
-        _ if rule.letter() == "K" => notes.has_clients,
+        _ if rule.letter() == "N" => findings.has_snapshots,
+        _ if rule.letter() == "K" => findings.setup.has_clients,
         _ => true,
     }
 }

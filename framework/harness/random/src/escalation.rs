@@ -26,8 +26,8 @@ const END: Duration = Duration::from_secs(90);
 /// Tries to turn the run's latent violations into harm, and does nothing if there were none. Call
 /// it last, because it does not heal its faults.
 pub fn escalate(cluster: &Cluster) {
-    let culprits = cluster.referee().note(|notes| {
-        let latent = notes.warnings.iter().filter(|it| it.breach.severity == Severity::Hazard);
+    let culprits = cluster.referee().with_findings(|findings| {
+        let latent = findings.warnings.iter().filter(|it| it.breach.severity == Severity::Hazard);
         Vec::from_iter(latent.filter_map(|it| it.act.as_ref()?.server()))
     });
     if culprits.is_empty() || cluster.len() < 3 || clock() != Some(Clock::Virtual) {

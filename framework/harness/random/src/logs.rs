@@ -77,7 +77,7 @@ fn check_logs<K: GroupKind>(
         && !group.wait_until(time, 20, || too_large().is_none())
         && let Some(&server) = too_large()
     {
-        group.referee().note(|notes| notes.has_snapshots = true);
+        group.referee().with_findings(|findings| findings.has_snapshots = true);
         let seen = format!("server {server} has saved {}", size(server));
         let expected = format!("at most {most} bytes of log, {why}");
         group.report(Violation::new(breach, expected, seen).within(time));

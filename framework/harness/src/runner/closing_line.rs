@@ -1,14 +1,14 @@
 //! The last line of a test that has passed, with the same numbers as in MIT's tests.
 
-use lab_cluster::Notes;
+use lab_cluster::Findings;
 use lab_record::Figures;
 
 const MARK: &str = "  ... Passed --";
 
-pub(super) fn closing_line(seen: &Notes) -> String {
-    let Figures { time, peer_count, rpc_count, byte_count, command_count } = seen.figures;
+pub(super) fn closing_line(findings: &Findings) -> String {
+    let Figures { time, peer_count, rpc_count, byte_count, command_count } = findings.figures;
     let head = format!("{MARK}  {:4.1}  {peer_count}", time.as_secs_f64());
-    if seen.has_clients {
+    if findings.setup.has_clients {
         format!("{head} {rpc_count:5} {command_count:4}\n")
     } else {
         format!("{head} {rpc_count:4} {byte_count:7} {command_count:4}\n")

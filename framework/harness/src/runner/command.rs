@@ -13,7 +13,7 @@ use super::ordered::answer;
 use super::process::{NOT_PASSED, PASSED};
 use super::replay::STEPS_WITH_STATE_MAX;
 use super::series::SEED_LIMIT;
-use super::trial::{Runner, config};
+use super::trial::{Runner, Settings, config};
 use super::{folders, picture, process, suite};
 use crate::logging;
 use crate::test::{Battery, Test};
@@ -39,9 +39,7 @@ pub fn main(battery: Battery<'_>, submission: Submission) -> ExitCode {
             return ExitCode::from(USAGE);
         }
     };
-    let records_state = !args.without_state;
-    let configured = |test: &Test| Test { records_state, ..test.with_trials_max(args.trials) };
-    let tests: Vec<_> = battery.tests.iter().map(configured).collect();
+    let tests: Vec<_> = battery.tests.iter().map(|it| it.with_trials_max(args.trials)).collect();
     let battery = Battery { tests: &tests, ..battery };
     let seed = args.seed.unwrap_or_else(|| labrt_host::random::unseeded() % SEED_LIMIT);
     let replay = Replay { clock: args.clock(), seed };
@@ -82,22 +80,22 @@ fn list(battery: Battery<'_>, args: &Args, submission: Submission) {
 /// Runs the selected tests in this process, one after the other. Returns whether all passed.
 fn run_here(battery: Battery<'_>, args: &Args, submission: Submission, replay: Replay) -> bool {
     let config = &config(replay.clock, replay.seed);
+    let settings = Settings { omits_state: args.without_state, ..Settings::default() };
     let mut has_passed = true;
     let mut legend = Legend::default();
     logging::print_lines();
     for test in selected(battery, args, submission) {
         println!("Test ({}): {} ...", test.part, test.title);
-        let runner = Runner { battery, test, submission, config };
+        let runner = Runner { battery, test, submission, config, settings };
         let mut run = runner.run();
-        if let Some(failure) = &mut run.failure {
+        if let Some(failure) = run.failure_mut() {
             failure.quote(folders::read_source);
-            run.text = format!("{failure}\n");
         }
         if !args.as_child {
-            legend.print_for(&run.text);
+            legend.print_for(&run.text());
         }
-        print!("{}", run.text);
-        if run.verdict != Outcome::Pass || args.libtest.show_output {
+        print!("{}", run.text());
+        if run.verdict() != Outcome::Pass || args.libtest.show_output {
             // A replay is the same run only if the framework version and the event hash match.
             let hash = match replay.clock {
                 Clock::Virtual => format!(", event hash {:016x}", run.event_hash),
@@ -109,7 +107,7 @@ fn run_here(battery: Battery<'_>, args: &Args, submission: Submission, replay: R
         if args.as_child {
             process::tell_parent(&run, replay.clock);
         }
-        if run.verdict != Outcome::Pass {
+        if run.verdict() != Outcome::Pass {
             // The picture of a longer run has no state, and takes several times as long as the run.
             let steps_max = if args.as_child { STEPS_WITH_STATE_MAX } else { u64::MAX };
             println!("picture {}", picture::write(&runner, &run, steps_max));

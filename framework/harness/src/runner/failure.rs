@@ -1,6 +1,6 @@
 //! Builds the report of a failed trial, a [`lab_record::Failure`].
 
-use lab_cluster::{Notes, ServerStatus};
+use lab_cluster::{Findings, ServerStatus};
 use lab_diagnosis::{Diagnosis, RuleId};
 use lab_picture::{Standing, micros};
 use lab_record::places::is_of_submission;
@@ -19,7 +19,7 @@ const OWN_PANIC: &str =
     "this is a bug of the lab, and tells you nothing about your code; please report it";
 /// Go's runtime reports running out of memory as a panic with this message.
 const GO_OUT_OF_MEMORY: &str = "fatal error: out of memory";
-const FINDINGS_MAX: usize = 8;
+const WARNINGS_MAX: usize = 8;
 /// A failure lists only the last steps of a randomized test.
 const STEPS_MAX: usize = 20;
 
@@ -46,43 +46,46 @@ impl Replay {
 pub(super) struct Report<'a> {
     pub(super) diagnosis: Diagnosis,
     pub(crate) test: &'a Test,
+    pub(crate) is_control: bool,
     pub(crate) verdict: Verdict,
     pub(crate) replay: Replay,
     pub(crate) failure: &'a Failure,
-    pub(crate) findings: &'a [Finding],
-    pub(crate) notes: &'a Notes,
+    pub(crate) runtime_warnings: &'a [Finding],
+    pub(crate) findings: &'a Findings,
     pub(crate) overload: Option<Overload>,
 }
 
 impl Report<'_> {
     pub(super) fn failure(&self) -> lab_record::Failure {
-        let Self { test, failure, notes, .. } = self;
-        let mut facts = facts(failure, notes);
-        facts.extend(notes.stage.iter().map(|stage| Fact::new(FactKind::Setting, stage)));
-        facts.extend(notes.dimensions.describe().iter().map(|it| Fact::new(FactKind::Setting, it)));
-        let steps_left_out = notes.steps.taken.len().saturating_sub(STEPS_MAX);
-        let steps = notes.steps.taken[steps_left_out..].iter();
-        let path = notes.shards().and_then(|shards| shards.path);
+        let Self { test, failure, findings, .. } = self;
+        let mut facts = facts(failure, findings);
+        facts.extend(findings.setup.description.iter().map(|it| Fact::new(FactKind::Setting, it)));
+        facts.extend(
+            findings.dimensions.describe().iter().map(|it| Fact::new(FactKind::Setting, it)),
+        );
+        let steps_left_out = findings.steps.taken.len().saturating_sub(STEPS_MAX);
+        let steps = findings.steps.taken[steps_left_out..].iter();
+        let path = findings.shards().and_then(|shards| shards.path);
         let mut locks = locks(failure, self.replay.clock);
-        let findings = self.findings.iter().take(FINDINGS_MAX);
-        locks.extend(findings.map(|finding| notes::of_finding(finding).to_string()));
+        let warnings = self.runtime_warnings.iter().take(WARNINGS_MAX);
+        locks.extend(warnings.map(|it| notes::from_runtime(it).to_string()));
         let described = lab_record::Failure {
             kind: Some(self.kind()),
             origin_kind: self.diagnosis.origin.map(Breach::kind),
             panicked_at: place_of_panic(failure),
-            parameters: notes.dimensions.unusual(),
-            faults: notes.faults(),
+            parameters: findings.dimensions.unusual(),
+            faults: findings.faults.iter().copied().collect(),
             family: self.breach().and_then(|it| it.family).map(|family| family.0.to_owned()),
             origin: self.diagnosis.origin.map(|it| it.symptom.to_owned()),
             is_safety: self.is_safety(),
-            circumstance_count: circumstance_count(notes),
+            circumstance_count: circumstance_count(findings),
             facts,
             trail: self.diagnosis.trail.clone(),
             focus: self.diagnosis.focus.clone(),
             wrong_write: self.diagnosis.wrong_write.clone(),
             has_state: self.diagnosis.has_state,
             state_gaps: self.diagnosis.state_gaps.clone(),
-            earlier: notes
+            earlier: findings
                 .warnings
                 .iter()
                 .map(|it| earlier_violation(it, self.diagnosis.origin))
@@ -90,11 +93,11 @@ impl Report<'_> {
             steps_left_out,
             steps: steps.map(|it| Step { at_us: micros(it.at), words: it.text.clone() }).collect(),
             shard: path.map_or(Vec::new(), |path| path.lines()),
-            voters: notes.voters.values().flat_map(VoterHistory::lines).collect(),
+            voters: findings.voters.values().flat_map(VoterHistory::lines).collect(),
             replay: self.replay.command(test),
-            servers: servers(notes),
+            servers: servers(findings),
             locks,
-            remarks: notes.remarks.iter().map(ToString::to_string).collect(),
+            remarks: findings.remarks.iter().map(ToString::to_string).collect(),
             ..lab_record::Failure::new(test.name, self.verdict, self.symptom())
         };
         match self.verdict {
@@ -137,7 +140,7 @@ impl Report<'_> {
     }
 
     fn breach(&self) -> Option<Breach> {
-        match (self.failure.kind, &self.notes.violation) {
+        match (self.failure.kind, &self.findings.violation) {
             (FailureKind::Host, Some(violation)) => Some(violation.breach),
             _ => None,
         }
@@ -171,7 +174,11 @@ impl Report<'_> {
         };
 
         lab_record::Failure {
-            minor: self.test.minor(self.failure.kind, self.notes),
+            minor: if self.is_control {
+                None
+            } else {
+                self.test.minor(self.failure.kind, self.findings)
+            },
             late: self.overload.filter(|overload| overload.missed.is_some()).map(excuse_of),
             broken: proven.and_then(|id| hint_for(id, None)),
             guesses: guesses
@@ -211,10 +218,10 @@ fn kind_of_runtime(failure: &Failure) -> lab_record::FailureKind {
     }
 }
 
-fn circumstance_count(notes: &Notes) -> usize {
-    let has_faults = !notes.steps.taken.is_empty();
-    let is_unusual = notes.dimensions.used.iter().any(|(_, level)| 0 < *level);
-    let kinds = [notes.has_restarts, notes.has_snapshots, has_faults, is_unusual];
+fn circumstance_count(findings: &Findings) -> usize {
+    let has_faults = !findings.steps.taken.is_empty();
+    let is_unusual = findings.dimensions.used.iter().any(|(_, level)| 0 < *level);
+    let kinds = [findings.has_restarts(), findings.has_snapshots, has_faults, is_unusual];
     kinds.into_iter().filter(|is_there| *is_there).count()
 }
 
@@ -248,8 +255,8 @@ fn excuse_of(overload: Overload) -> String {
     }
 }
 
-fn facts(failure: &Failure, notes: &Notes) -> Vec<Fact> {
-    if let (FailureKind::Host, Some(violation)) = (failure.kind, &notes.violation) {
+fn facts(failure: &Failure, findings: &Findings) -> Vec<Fact> {
+    if let (FailureKind::Host, Some(violation)) = (failure.kind, &findings.violation) {
         return violation.facts();
     }
     let mut facts = Vec::new();
@@ -258,7 +265,7 @@ fn facts(failure: &Failure, notes: &Notes) -> Vec<Fact> {
         let thread = failure.thread.iter().map(|thread| format!(", in thread '{thread}'"));
         let place: String = machine.chain(thread).collect();
         let text = format!("{}{place}, at {}", failure.kind.title(), seconds(failure.at));
-        let mut servers = notes.groups.iter().flat_map(|members| &members.names);
+        let mut servers = findings.groups.iter().flat_map(|members| &members.names);
         facts.push(Fact {
             server: servers.position(|name| Some(name) == failure.machine.as_ref()),
             at_us: Some(micros(failure.at)),
@@ -287,12 +294,13 @@ fn cited(kind: FactKind, text: &str) -> Fact {
 }
 
 /// One line for each server, with its state when the run failed.
-fn servers(notes: &Notes) -> Vec<String> {
-    let tells_applied = notes.servers.iter().any(|status| status.applied.is_some());
+fn servers(findings: &Findings) -> Vec<String> {
+    let tells_applied = findings.servers.iter().any(|status| status.applied.is_some());
     let mut lines = Vec::new();
-    for members in notes.groups.iter().filter(|members| members.has_raft) {
+    for members in findings.groups.iter().filter(|members| members.has_raft) {
         let group = members.label.as_ref().map_or(String::new(), |label| format!("{label}: "));
-        for (number, status) in notes.servers[members.offset..][..members.len()].iter().enumerate()
+        for (number, status) in
+            findings.servers[members.offset..][..members.len()].iter().enumerate()
         {
             lines.push(format!("{group}{number} {}", server(status, tells_applied)));
         }

@@ -21,11 +21,11 @@ mod series;
 mod shrink;
 mod suite;
 mod summary;
+mod test_run;
 mod threshold;
 mod trial;
 
 pub use command::main;
 pub use folders::own_workspace;
-pub use picture::run_with_picture;
-pub use series::run_test;
-pub use trial::TestRun;
+pub use test_run::{RunResult, TestRun};
+pub use trial::{Runner, Settings};

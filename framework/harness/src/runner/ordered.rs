@@ -7,10 +7,8 @@ use lab_cluster::Submission;
 use lab_record::{Failure, FailureKind, Finding, Order, Ordered, Outcome};
 use lab_trace::Purpose;
 
-use super::picture::run_with_picture;
-use super::series::run_test;
-use super::trial::{Runner, config};
-use crate::test::{Battery, Test};
+use super::trial::{Runner, Settings, config};
+use crate::test::Battery;
 
 /// If this process has an order, runs its test, sends the record, and returns the exit code.
 pub(super) fn answer(battery: Battery<'_>, submission: Submission) -> Option<ExitCode> {
@@ -46,17 +44,18 @@ fn run(order: &Order, battery: Battery<'_>, submission: Submission) -> Finding {
         let failure = Failure::new(&order.test, Outcome::FrameworkError, message);
         return Finding::not_passed(failure.with_kind(FailureKind::LabError));
     };
-    let test = Test {
+    let test = &test.with_trials_max(order.trials_max);
+    let config = &config(order.clock, order.seed);
+    let settings = Settings {
         is_control: order.is_control,
         measures_coverage: order.coverage,
-        records_state: !order.without_state,
+        omits_state: order.without_state,
         ignores_amounts: order.ignores_amounts,
-        ..test.with_trials_max(order.trials_max)
     };
-    let config = config(order.clock, order.seed);
+    let runner = Runner { battery, test, submission, config, settings };
     if order.only_harm {
-        let run = run_test(battery, &test, submission, &config);
-        if run.verdict.is_failure() && !run.shows_harm() {
+        let run = runner.run();
+        if run.verdict().is_failure() && !run.shows_harm() {
             let message = "the run failed without harm".to_owned();
             let failure = Failure::new(test.name, Outcome::Inconclusive, message);
             return Finding::not_passed(failure.with_kind(FailureKind::Stopped));
@@ -64,15 +63,14 @@ fn run(order: &Order, battery: Battery<'_>, submission: Submission) -> Finding {
         return run.finding(order.clock);
     }
     let (run, picture) = if order.picture {
-        let (run, picture) = run_with_picture(battery, &test, submission, &config);
+        let (run, picture) = runner.run_with_picture();
         (run, Some(picture.to_json()))
     } else {
-        (run_test(battery, &test, submission, &config), None)
+        (runner.run(), None)
     };
     let mut finding = Finding { picture, ..run.finding(order.clock) };
-    if order.variables && run.verdict.is_failure() {
-        let runner = Runner { battery, test: &test, submission, config: &config };
-        let trace = runner.trace_of(&run.trial, Purpose::Variables);
+    if order.variables && run.verdict().is_failure() {
+        let trace = runner.trace_of(run.trial, Purpose::Variables);
         let drawn = lab_drawing::labels(&trace);
         finding.variables = trace.into_variables().map(|it| lab_record::Variables { drawn, ..it });
     }

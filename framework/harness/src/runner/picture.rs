@@ -4,16 +4,16 @@
 use std::fs;
 use std::time::Duration;
 
-use lab_cluster::{Submission, cpu_time};
+use lab_cluster::{Trial, cpu_time};
 use lab_picture::{Event, Fit, History, Kind, Picture};
 use lab_rules::Breach;
 use lab_trace::{Purpose, Recorder};
-use labrt_host::{Clock, RunConfig};
+use labrt_host::Clock;
 
 use super::folders::Folders;
 use super::repetition;
-use super::trial::{Runner, TestRun, Trial};
-use crate::test::{Battery, Test};
+use super::test_run::TestRun;
+use super::trial::Runner;
 
 /// If a trace has more events, the battery looks for a shorter one with the same failure.
 const READABLE: usize = 400;
@@ -34,7 +34,7 @@ pub(super) fn write(runner: &Runner<'_>, failed: &TestRun, steps_max: u64) -> St
         let cause = repetition::likely_cause();
         return format!("none: the same seed took other steps when the run was repeated; {cause}");
     };
-    let mut of_which_seed = String::new();
+    let mut which_seed = String::new();
     let count = |picture: &Picture| picture.events.len() + picture.left_out;
     // The failure of a randomized test is shrunk already.
     if READABLE < count(&picture)
@@ -49,7 +49,7 @@ pub(super) fn write(runner: &Runner<'_>, failed: &TestRun, steps_max: u64) -> St
             count(&shorter),
             count(&picture)
         );
-        of_which_seed = format!(", of seed {seed}, whose failure is shorter");
+        which_seed = format!(", of seed {seed}, whose failure is shorter");
         picture = Picture { note, ..shorter };
     }
     let folders = Folders::find();
@@ -58,51 +58,49 @@ pub(super) fn write(runner: &Runner<'_>, failed: &TestRun, steps_max: u64) -> St
     let written = fs::create_dir_all(&folders.pictures)
         .and_then(|()| fs::write(&file, lab_picture::page(&picture)));
     match written {
-        Ok(()) => file.display().to_string() + &of_which_seed,
+        Ok(()) => file.display().to_string() + &which_seed,
         Err(error) => format!("none: {} cannot be written: {error}", file.display()),
     }
 }
 
-/// Runs `test` like [`run_test`](crate::run_test). Also returns the picture of the trial that
-/// decided the verdict.
-pub fn run_with_picture(
-    battery: Battery<'_>,
-    test: &Test,
-    submission: Submission,
-    config: &RunConfig,
-) -> (TestRun, Picture) {
-    let runner = Runner { battery, test, submission, config };
-    if !test.is_random() && config.clock == Clock::Real {
-        // A run under the real clock cannot be repeated, so the first trial must be recorded.
-        let recorder = Recorder::new(Purpose::Picture);
-        let (run, drawn) = runner.record_trial(Trial::of(config.seed), recorder);
-        if run.breach() != Some(Breach::NOT_REACHED) {
-            let picture = of_recorded(drawn, &run);
-            return (run, picture);
+impl Runner<'_> {
+    /// Like [`Runner::run`], but also returns the picture of the trial that decided the verdict.
+    pub fn run_with_picture(&self) -> (TestRun, Picture) {
+        if !self.test.is_random() && self.config.clock == Clock::Real {
+            // A run under the real clock cannot be repeated, so the first trial must be recorded.
+            let recorder = Recorder::new(Purpose::Picture);
+            let (run, drawn) = self.record_trial(Trial::new(self.config.seed), recorder);
+            if run.breach() != Some(Breach::NOT_REACHED) {
+                let picture = with_failure(drawn, &run);
+                return (run, picture);
+            }
+        } else if !self.test.is_random() {
+            // The first trial nearly always decides the verdict. One replay then gives both its trail
+            // and its picture.
+            let run = self.run_extra_trial(Trial::new(self.config.seed));
+            if run.breach() != Some(Breach::NOT_REACHED)
+                && !run.is_minor()
+                && !run.findings.may_be_lag
+            {
+                let (again, picture) = record_again(self, &run);
+                return (if again.repeats(&run) { run.explained_by(again) } else { run }, picture);
+            }
         }
-    } else if !test.is_random() {
-        // The first trial nearly always decides the verdict. One replay then gives both its trail
-        // and its picture.
-        let run = runner.run_extra_trial(Trial::of(config.seed));
-        if run.breach() != Some(Breach::NOT_REACHED) && !run.is_minor() && !run.may_be_lag {
-            let (again, picture) = record_again(&runner, &run);
-            return (if again.repeats(&run) { run.explained_by(again) } else { run }, picture);
-        }
+        let run = self.run();
+        let (_, picture) = record_again(self, &run);
+        (run, picture)
     }
-    let run = runner.run();
-    let (_, picture) = record_again(&runner, &run);
-    (run, picture)
 }
 
 /// Records the trial that decided `run`. The picture gets the run's replay command, which may have
 /// another seed than that trial.
 fn record_again(runner: &Runner<'_>, run: &TestRun) -> (TestRun, Picture) {
     let (mut again, drawn) = runner.replay(run, Purpose::Picture);
-    if let (Some(repeated), Some(first)) = (&mut again.failure, &run.failure) {
+    if let (Some(repeated), Some(first)) = (again.failure_mut(), run.failure()) {
         repeated.replay.clone_from(&first.replay);
         repeated.minor.clone_from(&first.minor);
     }
-    let picture = of_recorded(drawn, &again);
+    let picture = with_failure(drawn, &again);
     (again, picture)
 }
 
@@ -127,7 +125,7 @@ fn find_shorter(runner: &Runner<'_>, failed: &TestRun) -> Option<TestRun> {
         // A longer trial is of no use, so it ends at that limit.
         let mut config = runner.config.clone();
         config.limits.steps = steps_max;
-        let trial = Trial { on_minor: failed.trial.on_minor, ..Trial::of(seed) };
+        let trial = Trial { on_minor: failed.trial.on_minor, ..Trial::new(seed) };
         let run = Runner { config: &config, ..*runner }.run_extra_trial(trial);
         longest = longest.max(spent(before));
         if run.fails_like(failed) && run.steps < steps_max {
@@ -147,9 +145,9 @@ fn record(runner: &Runner<'_>, failed: &TestRun) -> Option<Picture> {
 const OPERATIONS_MAX: usize = 60;
 
 /// The picture of a recorded run that has failed.
-fn of_recorded(drawn: Picture, run: &TestRun) -> Picture {
-    let mut picture = Picture { shards: run.shards.clone(), ..drawn };
-    if let Some(evidence) = &run.evidence {
+fn with_failure(drawn: Picture, run: &TestRun) -> Picture {
+    let mut picture = Picture { shards: run.findings.shards(), ..drawn };
+    if let Some(evidence) = &run.findings.evidence {
         let earlier = evidence.operations.len().saturating_sub(OPERATIONS_MAX);
         let operations = evidence.operations[earlier..].to_vec();
         let history = History { key: evidence.key.clone(), operations };
@@ -157,7 +155,7 @@ fn of_recorded(drawn: Picture, run: &TestRun) -> Picture {
         picture.threads.clear();
         picture.history = Some(history);
     }
-    picture.explain(run.failure.clone());
+    picture.explain(run.failure().cloned());
     picture.shorten();
     picture
 }

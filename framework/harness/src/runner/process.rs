@@ -15,7 +15,8 @@ use serde::{Deserialize, Serialize};
 
 use super::failure::Replay;
 use super::folders::read_source;
-use super::trial::TestRun;
+use super::test_run::TestRun;
+use super::trial::Settings;
 use crate::test::Test;
 
 /// A child prints its result on a line that begins with this.
@@ -46,7 +47,7 @@ const PROCESS_LIMIT: Duration = Duration::from_secs(660);
 
 /// Prints the result of a run for the process that started this one.
 pub(super) fn tell_parent(run: &TestRun, clock: Clock) {
-    let closing_line = run.text.lines().last().unwrap_or_default().to_owned();
+    let closing_line = run.text().lines().last().unwrap_or_default().to_owned();
     let result = TestResult { finding: run.finding(clock), closing_line, printed: String::new() };
     let json = serde_json::to_string(&result).expect("strings and numbers are always JSON");
     println!("{RESULT_MARK}{json}");
@@ -55,12 +56,16 @@ pub(super) fn tell_parent(run: &TestRun, clock: Clock) {
 /// Runs one test in a process of this binary, and waits for it. With `is_shown`, its output is
 /// shown while it runs, and the result does not repeat it.
 pub(super) fn run_in_child(test: &Test, replay: Replay, is_shown: bool) -> TestResult {
+    attempt(test, replay, is_shown, Settings::default())
+}
+
+fn attempt(test: &Test, replay: Replay, is_shown: bool, settings: Settings) -> TestResult {
     let failure = |outcome, kind, symptom: String| Failure {
         kind: Some(kind),
         replay: replay.command(test),
         ..Failure::new(test.name, outcome, symptom)
     };
-    let (Output { printed: output, result }, status) = match run(test, replay, is_shown) {
+    let (Output { printed: output, result }, status) = match run(test, replay, is_shown, settings) {
         Ok(ended) => ended,
         Err(error) => {
             let symptom = format!("the test's process cannot be run: {error}");
@@ -72,9 +77,9 @@ pub(super) fn run_in_child(test: &Test, replay: Replay, is_shown: bool) -> TestR
     };
     let mut printed = if is_shown { String::new() } else { output.clone() };
     let aborted = |symptom: String| failure(Outcome::Aborted, FailureKind::ProcessEnded, symptom);
-    let has_recorded_state = test.records_state && replay.clock == Clock::Virtual;
+    let has_recorded_state = !settings.omits_state && replay.clock == Clock::Virtual;
     if has_recorded_state && status.and_then(|it| it.code()) == Some(STUCK_IN_DEBUG) {
-        return run_in_child(&Test { records_state: false, ..*test }, replay, is_shown);
+        return attempt(test, replay, is_shown, Settings { omits_state: true, ..settings });
     }
     let Some(status) = status else {
         let symptom = format!("its process did not end within {} s", PROCESS_LIMIT.as_secs());
@@ -134,7 +139,7 @@ fn is_memory_fault(status: ExitStatus) -> bool {
 }
 
 /// Starts the process, with one pipe for both of its streams.
-fn spawn(test: &Test, replay: Replay) -> io::Result<(Child, PipeReader)> {
+fn spawn(test: &Test, replay: Replay, settings: Settings) -> io::Result<(Child, PipeReader)> {
     // macOS sets close-on-exec on a pipe in a second step. A child that another thread spawns in
     // between would keep the pipe open, and this test would seem to last as long as that child.
     static SPAWNING: Mutex<()> = Mutex::new(());
@@ -146,7 +151,7 @@ fn spawn(test: &Test, replay: Replay) -> io::Result<(Child, PipeReader)> {
         .args(["--in-process", "--as-child", "--exact", test.name, "--clock", replay.clock.name()])
         .args(["--seed", &replay.seed.to_string()])
         .args(["--trials", &test.trial_count().to_string()])
-        .args((!test.records_state).then_some("--without-state"))
+        .args(settings.omits_state.then_some("--without-state"))
         .stdin(Stdio::null())
         .stdout(writer.try_clone()?)
         .stderr(writer)
@@ -156,8 +161,13 @@ fn spawn(test: &Test, replay: Replay) -> io::Result<(Child, PipeReader)> {
 
 /// Runs the child, and returns the output of both streams and the exit status. The status is `None`
 /// if the child was killed at the time limit.
-fn run(test: &Test, replay: Replay, is_shown: bool) -> io::Result<(Output, Option<ExitStatus>)> {
-    let (mut child, reader) = spawn(test, replay)?;
+fn run(
+    test: &Test,
+    replay: Replay,
+    is_shown: bool,
+    settings: Settings,
+) -> io::Result<(Output, Option<ExitStatus>)> {
+    let (mut child, reader) = spawn(test, replay, settings)?;
     let waiting = thread::current();
     let began = Instant::now();
     let printed = OnceLock::new();

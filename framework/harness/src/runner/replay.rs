@@ -4,12 +4,14 @@
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::Arc;
 
+use lab_cluster::Trial;
 use lab_drawing::draw;
 use lab_picture::Picture;
 use lab_trace::{Purpose, Recorder, Selection, Trace};
 use labrt_host::Clock;
 
-use super::trial::{Runner, TestRun, Trial};
+use super::test_run::TestRun;
+use super::trial::Runner;
 
 /// A longer run gets no trail: the replays could triple its time, and exceed the limit of its
 /// process.
@@ -31,7 +33,7 @@ impl Runner<'_> {
     /// Repeats a failed trial with a recorder, which gives its failure a trail and better guesses.
     pub(super) fn with_evidence(&self, failed: TestRun) -> TestRun {
         let is_repeatable = self.config.clock == Clock::Virtual && failed.steps <= STEPS_MAX;
-        if !failed.verdict.is_failure() || !is_repeatable || self.test.is_control {
+        if !failed.verdict().is_failure() || !is_repeatable || self.settings.is_control {
             return failed;
         }
         // The diagnosis reads whatever a submission has sent. If a bug makes it panic, keep the
@@ -48,16 +50,15 @@ impl Runner<'_> {
     pub(super) fn replay(&self, run: &TestRun, purpose: Purpose) -> (TestRun, Picture) {
         let without_state = |gap: Option<&str>| {
             let (mut again, picture) = self.record_trial(run.trial.clone(), Recorder::new(purpose));
-            if let (Some(failure), Some(gap)) = (&mut again.failure, gap) {
+            if let (Some(failure), Some(gap)) = (again.failure_mut(), gap) {
                 failure.state_gaps.push(format!("not shown: {gap}"));
-                again.text = format!("{failure}\n");
             }
             (again, picture)
         };
-        if !run.verdict.is_failure() || self.config.clock != Clock::Virtual {
+        if !run.verdict().is_failure() || self.config.clock != Clock::Virtual {
             return without_state(None);
         }
-        if !self.test.records_state {
+        if self.settings.omits_state {
             return without_state(Some(
                 "a first try got stuck or reached a limit; is your `Debug` slow or endless?",
             ));
@@ -92,18 +93,19 @@ impl Runner<'_> {
     /// Runs one trial with a recorder. Its trail and its picture come from the same trace.
     pub(super) fn record_trial(&self, trial: Trial, recorder: Recorder) -> (TestRun, Picture) {
         let _end = EndOnDrop(&recorder);
-        let (outcome, notes, overload) = self.execute(&trial, Some(Arc::new(recorder.clone())));
+        let passing = trial.without_needed_dimension();
+        let execution = self.execute(trial, Some(Arc::new(recorder.clone())));
         let mut trace = recorder.end();
-        if let Some(passing) = trial.without_needed_dimension() {
-            let passed = self.trace_of(&passing, Purpose::Trail);
+        if let Some(passing) = passing {
+            let passed = self.trace_of(passing, Purpose::Trail);
             trace.timeouts_if_passed = passed.is_whole().then_some(passed.threads.timeouts);
         }
-        let run = TestRun { trial, ..self.judge(&outcome, notes, overload, Some(&trace)) };
-        (run, draw(&trace, outcome.result.as_ref().err()))
+        let picture = draw(&trace, execution.outcome.result.as_ref().err());
+        (self.judge(execution, Some(&trace)), picture)
     }
 
     /// Runs one trial only for its trace.
-    pub(super) fn trace_of(&self, trial: &Trial, purpose: Purpose) -> Trace {
+    pub(super) fn trace_of(&self, trial: Trial, purpose: Purpose) -> Trace {
         let recorder = Recorder::new(purpose);
         self.execute(trial, Some(Arc::new(recorder.clone())));
         recorder.end()
@@ -116,12 +118,14 @@ impl TestRun {
     pub(super) fn repeats(&self, first: &Self) -> bool {
         self.event_hash == first.event_hash
             && self.fails_like(first)
-            && self.violation == first.violation
+            && self.findings.violation == first.findings.violation
     }
 
     /// The same run with the report of its `replay`.
-    pub(super) fn explained_by(self, replay: Self) -> Self {
-        let Self { failure, text, guesses, state_to_record, .. } = replay;
-        Self { failure, text, guesses, state_to_record, ..self }
+    pub(super) fn explained_by(mut self, replay: Self) -> Self {
+        if let (Some(failure), Some(explained)) = (self.failure_mut(), replay.failure()) {
+            failure.clone_from(explained);
+        }
+        Self { state_to_record: replay.state_to_record, ..self }
     }
 }

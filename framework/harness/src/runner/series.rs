@@ -4,33 +4,24 @@
 //! seed, and a run of a randomized test is many short trials. The first trial uses the run's seed,
 //! so a run with the seed of a failed trial fails at once. A minor failure does not end the run.
 
-use lab_cluster::Submission;
+use lab_cluster::Trial;
 use lab_record::Note;
 use lab_record::coverage::Coverage;
 use lab_rules::Breach;
-use labrt_host::{Clock, RunConfig};
+use labrt_host::Clock;
 use rand::rngs::ChaCha8Rng;
 use rand::{RngExt, SeedableRng};
 
-use super::trial::{Runner, TestRun, Trial};
+use super::test_run::{RunResult, TestRun};
+use super::trial::Runner;
 use crate::Verdict;
-use crate::test::{Battery, Test};
 
 /// Drawn seeds are small, because people copy them.
 pub(super) const SEED_LIMIT: u64 = 1_000_000_000;
 
-/// Runs `test` of `battery` against `submission`, with the clock and seed of `config`.
-pub fn run_test(
-    battery: Battery<'_>,
-    test: &Test,
-    submission: Submission,
-    config: &RunConfig,
-) -> TestRun {
-    Runner { battery, test, submission, config }.run()
-}
-
 impl Runner<'_> {
-    pub(super) fn run(&self) -> TestRun {
+    /// Runs the test in this process.
+    pub fn run(&self) -> TestRun {
         self.with_lag_as_limit(self.run_trials())
     }
 
@@ -41,7 +32,7 @@ impl Runner<'_> {
         });
         let is_virtual = self.config.clock == Clock::Virtual;
         let trials = if is_virtual { self.test.trial_count() } else { 1 };
-        let is_measured = is_virtual && self.test.is_random() && self.test.measures_coverage;
+        let is_measured = is_virtual && self.test.is_random() && self.settings.measures_coverage;
         let mut coverage = is_measured.then(Coverage::default);
         let mut others = Vec::new();
         let mut minor = Vec::new();
@@ -51,9 +42,11 @@ impl Runner<'_> {
             if run.is_minor() {
                 minor.push(run);
             } else if is_final(&run) {
-                let failed = self.with_evidence(self.shrink(run));
-                let has_deferred = failed.has_deferred || !minor.is_empty();
-                return TestRun { coverage, has_deferred, ..failed };
+                let mut failed = self.with_evidence(self.shrink(run));
+                if let RunResult::Panicked { is_first, .. } = &mut failed.result {
+                    *is_first &= minor.is_empty();
+                }
+                return TestRun { coverage, ..failed };
             } else {
                 others.push(run);
             }
@@ -62,13 +55,9 @@ impl Runner<'_> {
         // script begins would hide what the script finds.
         minor.sort_by_key(|run| !run.is_scripted_failure());
         if let Some((first, later)) = minor.split_first() {
-            return TestRun { coverage, ..self.of_minor_failures(first.clone(), later) };
+            return TestRun { coverage, ..self.join_minor_failures(first.clone(), later) };
         }
-        let mut all = others.into_iter().reduce(join).expect("there is at least one trial");
-        if all.verdict == Verdict::Pass {
-            let noted: String = all.notes.iter().map(|note| format!("note    {note}\n")).collect();
-            all.text.insert_str(0, &noted);
-        }
+        let all = others.into_iter().reduce(join).expect("there is at least one trial");
         TestRun { coverage, ..all }
     }
 
@@ -84,14 +73,14 @@ impl Runner<'_> {
         let mut missed = None;
         let mut minor = None;
         for seed in seeds.take(tries) {
-            let mut run = self.measure_trial(Trial::of(seed), coverage.as_mut());
-            if run.has_missed && run.is_minor() && run.has_deferred {
+            let mut run = self.run_trial(Trial::new(seed), coverage.as_mut());
+            if run.findings.has_missed && run.is_minor() && run.findings.deferred.is_some() {
                 minor.get_or_insert(run);
                 continue;
             }
             if run.breach() != Some(Breach::NOT_REACHED) {
                 if missed.is_some() {
-                    run.add_note(Note::OtherSeed);
+                    run.notes.push(Note::OtherSeed);
                 }
                 return if is_final(&run) { run } else { minor.unwrap_or(run) };
             }
@@ -103,19 +92,19 @@ impl Runner<'_> {
 
 /// Whether no further trial can change the result of the run.
 fn is_final(run: &TestRun) -> bool {
-    run.verdict.is_failure() || run.verdict == Verdict::FrameworkError
+    run.verdict().is_failure() || run.verdict() == Verdict::FrameworkError
 }
 
 /// Merges the results of two trials. An inconclusive trial, whose history was too hard to check,
 /// does not decide the verdict.
 fn join(earlier: TestRun, later: TestRun) -> TestRun {
-    if earlier.verdict != Verdict::Pass {
+    if earlier.verdict() != Verdict::Pass {
         return later;
     }
     let mut all = earlier;
     all.event_hash = all.event_hash.rotate_left(1) ^ later.event_hash;
     all.steps += later.steps;
-    all.levels.extend(later.levels);
-    later.typed_notes.into_iter().for_each(|note| all.add_new_note(note));
+    all.findings.dimensions.used.extend(later.findings.dimensions.used);
+    later.notes.into_iter().for_each(|note| all.add_new_note(note));
     all
 }

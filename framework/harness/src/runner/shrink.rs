@@ -3,10 +3,11 @@
 //! subsets. Shrinking also lowers each parameter's *level*: the position of its value in its list,
 //! where 0 is ordinary.
 
-use lab_cluster::{Choice, Omission};
+use lab_cluster::{Choice, Omission, Trial};
 use labrt_host::Clock;
 
-use super::trial::{Runner, TestRun, Trial};
+use super::test_run::TestRun;
+use super::trial::Runner;
 use crate::Verdict;
 
 /// The limits of the search. They count trials and scheduler steps, not seconds, so that a seed
@@ -16,9 +17,9 @@ const STEPS_MAX: u64 = 4_000_000;
 
 impl Runner<'_> {
     pub(super) fn shrink(&self, failed: TestRun) -> TestRun {
-        if failed.verdict != Verdict::Fail
+        if failed.verdict() != Verdict::Fail
             || self.config.clock != Clock::Virtual
-            || self.test.is_control
+            || self.settings.is_control
         {
             return failed;
         }
@@ -28,7 +29,7 @@ impl Runner<'_> {
         // Removing a whole step shifts all later steps in time, which can hide the failure. So a
         // second pass removes only the fault, and keeps the wait.
         for omission in [Omission::Whole, Omission::Fault] {
-            let mut chunk = search.best.taken.len().div_ceil(2);
+            let mut chunk = taken(&search.best).len().div_ceil(2);
             while 0 < chunk {
                 search.omit_chunks(chunk, omission);
                 chunk /= 2;
@@ -36,6 +37,11 @@ impl Runner<'_> {
         }
         search.name_needed_dimensions()
     }
+}
+
+/// The numbers of the drawn steps that `run` has taken.
+fn taken(run: &TestRun) -> Vec<usize> {
+    run.findings.steps.taken_numbers()
 }
 
 struct Search<'a> {
@@ -59,7 +65,7 @@ impl Search<'_> {
 
     /// The parameters of the best trial that are not ordinary, each with its level.
     fn unusual(&self) -> Vec<(&'static str, usize)> {
-        self.best.levels.iter().copied().filter(|(_, level)| 0 < *level).collect()
+        self.best.levels().into_iter().filter(|(_, level)| 0 < *level).collect()
     }
 
     fn run_with_level(&mut self, name: &'static str, level: usize) -> TestRun {
@@ -97,7 +103,7 @@ impl Search<'_> {
                 self.best = run;
                 needed = Vec::new();
                 untried = self.unusual();
-            } else if run.verdict == Verdict::Pass {
+            } else if run.verdict() == Verdict::Pass {
                 needed.push((name, Choice { level, is_needed: true, ..Choice::default() }));
             }
         }
@@ -118,14 +124,14 @@ impl Search<'_> {
     /// Tries to remove each `chunk` of steps. It starts with the last chunk, because all earlier
     /// steps then happen exactly as before.
     fn omit_chunks(&mut self, chunk: usize, omission: Omission) {
-        for numbers in self.best.taken.clone().rchunks(chunk) {
+        for numbers in taken(&self.best).rchunks(chunk) {
             if self.is_over() {
                 return;
             }
             let mut trial: Trial = self.best.trial.clone();
             trial.omissions.extend(numbers.iter().map(|number| (*number, omission)));
             let run = self.run(trial);
-            if run.fails_like(&self.best) && run.taken.len() < self.best.taken.len() {
+            if run.fails_like(&self.best) && taken(&run).len() < taken(&self.best).len() {
                 self.best = run;
             }
         }

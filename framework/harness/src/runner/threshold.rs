@@ -4,7 +4,8 @@
 
 use lab_cluster::{Choice, Dimension, Threshold};
 
-use super::trial::{Runner, TestRun};
+use super::test_run::TestRun;
+use super::trial::Runner;
 use crate::Verdict;
 
 /// The bisection ends when the two values differ by one part in this many.
@@ -20,7 +21,7 @@ impl Runner<'_> {
         level: usize,
         steps_left: &mut u64,
     ) -> Option<Threshold> {
-        let dimension = failed.dimensions.iter().find(|it| it.name == name)?;
+        let (dimension, _) = failed.findings.dimensions.used.iter().find(|it| it.0.name == name)?;
         bisect(dimension, level, |value| {
             if *steps_left < failed.steps {
                 return None;
@@ -30,7 +31,7 @@ impl Runner<'_> {
             trial.choices.insert(dimension.name, choice);
             let run = self.run_extra_trial(trial);
             *steps_left = steps_left.saturating_sub(run.steps);
-            let has_passed = run.verdict == Verdict::Pass;
+            let has_passed = run.verdict() == Verdict::Pass;
             (has_passed || run.fails_like(failed)).then_some(has_passed)
         })
     }

@@ -5,13 +5,14 @@ mod raft;
 mod services;
 mod whim;
 
+use lab_harness::Approach;
 use lab_harness::cluster::Net;
-use lab_harness::{Approach, Battery, run_with_picture};
-use lab_tests::{Submission, TESTS, Test, Verdict, run_test};
+use lab_tests::{Submission, TESTS, Test, Verdict};
 use labrt_host::RunConfig;
 
 use self::raft::WildRaft;
 use self::services::{WildClerk, WildCtrlerClerk, WildShardClerk};
+use crate::common::{run_test, runner};
 use crate::idle::submission;
 
 /// The number of seeds for each test. `LAB_ARBITRARY_SEEDS` asks for a longer search.
@@ -32,12 +33,12 @@ fn assert_no_panic(parts: &[&str], submission: Submission, usual_seeds: u64) {
         for seed in (0..seed_count(usual_seeds)).map(|seed| 1000 * number + seed) {
             let config = RunConfig::virtual_time(seed);
             let run = match seed % 2 {
-                0 => run_with_picture(Battery::of(TESTS), &test, submission, &config).0,
+                0 => runner(&test, submission, &config).run_with_picture().0,
                 _ => run_test(&test, submission, &config),
             };
-            failure_count += u32::from(run.verdict == Verdict::Fail);
-            if run.verdict == Verdict::FrameworkError {
-                panics.push(format!("seed {seed}: {}", run.text));
+            failure_count += u32::from(run.verdict() == Verdict::Fail);
+            if run.verdict() == Verdict::FrameworkError {
+                panics.push(format!("seed {seed}: {}", run.text()));
             }
         }
     }
@@ -67,7 +68,7 @@ fn no_clerk_makes_the_harness_panic() {
 fn verdict_of(scenario: fn(&lab_harness::cluster::Lab)) -> (Verdict, String) {
     let test = Test::new("2H::panics", "", &["E1"], scenario);
     let run = run_test(&test, Submission::of::<::raft::Raft>(), &RunConfig::virtual_time(1));
-    (run.verdict, run.text)
+    (run.verdict(), run.text())
 }
 
 #[test]

@@ -5,9 +5,11 @@ mod service;
 mod traffic;
 
 use lab_harness::cluster::Lab;
-use lab_tests::{Submission, Test, Verdict, run_test};
+use lab_tests::{Submission, Test, Verdict};
 use labrt::time::Duration;
 use labrt_host::{LockWatch, RunConfig};
+
+use crate::common::run_test;
 
 const SEEDS: u64 = 20;
 
@@ -26,7 +28,7 @@ fn passes(scenario: fn(&Lab)) {
     for seed in 0..SEEDS {
         let reference = Submission::of::<raft::Raft>().with_kv::<kvraft::KvServer, kvraft::Clerk>();
         let run = run_test(&test, reference, &strict(seed));
-        assert_eq!(run.verdict, Verdict::Pass, "{}", run.text);
+        assert_eq!(run.verdict(), Verdict::Pass, "{}", run.text());
     }
 }
 

@@ -3,8 +3,9 @@
 
 use std::sync::Arc;
 
+use lab_harness::{Battery, Runner, Settings};
 use lab_record::{Finding, Minor, MinorKind, Outcome};
-use lab_tests::{Breach, Submission, TESTS, run_test};
+use lab_tests::{Breach, Submission, TESTS};
 use labapi::{ApplyMsg, NotLeader, Persister, Raft, Started, State};
 use labrpc::{ClientEnd, Service};
 use labrt::channel::Sender;
@@ -48,8 +49,11 @@ fn real_failures() -> Vec<Run> {
     let mut runs = Vec::new();
     for test in TESTS.iter().filter(|test| names.contains(&test.name)) {
         for (seed, submission) in (1..=12).zip(submissions.into_iter().cycle()) {
-            let run = run_test(test, submission, &RunConfig::virtual_time(seed));
-            runs.push((test, seed, run.failure.expect("it fails each test")));
+            let config = &RunConfig::virtual_time(seed);
+            let battery = Battery::of(TESTS);
+            let run =
+                Runner { battery, test, submission, config, settings: Settings::default() }.run();
+            runs.push((test, seed, run.failure().expect("it fails each test").clone()));
         }
     }
     runs

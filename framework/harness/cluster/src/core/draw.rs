@@ -22,12 +22,13 @@ impl World {
         if let Some(value) = self.drawn(dimension) {
             return value;
         }
-        let chosen =
-            self.referee.note(|notes| notes.dimensions.choices.get(dimension.name).copied());
+        let chosen = self
+            .referee
+            .with_findings(|findings| findings.dimensions.choices.get(dimension.name).copied());
         let level = chosen.map_or_else(|| draw_level(dimension, level_max), |choice| choice.level);
-        self.referee.note(|notes| {
-            notes.dimensions.used.push((dimension, level));
-            notes.dimensions.value(dimension, level)
+        self.referee.with_findings(|findings| {
+            findings.dimensions.used.push((dimension, level));
+            findings.dimensions.value(dimension, level)
         })
     }
 
@@ -37,15 +38,16 @@ impl World {
         let (ordinary, _) = dimension.values[0];
         if value != ordinary {
             let parameter = Parameter { name: dimension.name.to_owned(), value, is_needed: false };
-            self.referee.note(|notes| notes.dimensions.fixed.push(parameter));
+            self.referee.with_findings(|findings| findings.dimensions.fixed.push(parameter));
         }
     }
 
     /// The value of `dimension`, if this trial has used it.
     pub fn drawn(&self, dimension: &Dimension) -> Option<u64> {
-        self.referee.note(|notes| {
-            let (_, level) = notes.dimensions.used.iter().find(|it| it.0.name == dimension.name)?;
-            Some(notes.dimensions.value(dimension, *level))
+        self.referee.with_findings(|findings| {
+            let (_, level) =
+                findings.dimensions.used.iter().find(|it| it.0.name == dimension.name)?;
+            Some(findings.dimensions.value(dimension, *level))
         })
     }
 }

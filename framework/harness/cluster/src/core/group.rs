@@ -17,7 +17,7 @@ use labrt_host::{Machine, Stalls, now};
 use parking_lot::Mutex;
 
 use super::events::ServerEvent;
-use super::referee::ServerStatus;
+use super::findings::ServerStatus;
 use super::server::{Incarnation, is_of_harness};
 use super::world::World;
 
@@ -180,7 +180,7 @@ impl<K: GroupKind> Group<K> {
     }
 
     pub(crate) fn status(&self, server: usize) -> ServerStatus {
-        self.referee.note(|notes| notes.servers[self.lane(server)])
+        self.referee.with_findings(|findings| findings.servers[self.lane(server)])
     }
 
     /// The name of the `ClientEnd` through which this `incarnation` of server `from` calls server

@@ -10,8 +10,8 @@ use labrpc_host::Server;
 use labrt_host::Machine;
 use parking_lot::Mutex;
 
+use super::findings::ServerStatus;
 use super::group::{Group, GroupKind};
-use super::referee::ServerStatus;
 use super::server::{Incarnation, ServerParts, keep};
 
 impl<K: GroupKind> Group<K> {

@@ -13,6 +13,7 @@ use labrt::time::Duration;
 use labrt_host::{Clock, clock, now};
 use parking_lot::Mutex;
 
+use super::findings::Stalling;
 use super::group::{Group, GroupKind, HANGS};
 use super::overload;
 use super::referee::Referee;
@@ -99,7 +100,6 @@ impl Lab {
             world: Arc::new(World::new(referee, submission)),
             groups: Arc::default(),
         };
-        lab.referee.note(|notes| notes.ignores_missing_saves = !lab.allows_restarts());
         let watched = lab.clone();
         thread::spawn(move || watched.watch_time());
         lab
@@ -109,7 +109,7 @@ impl Lab {
     /// The scenario must then give each of its waits a limit.
     pub fn lift_time_limits(&self) {
         let is_virtual = clock() == Some(Clock::Virtual);
-        self.referee.note(|notes| notes.has_own_limits = is_virtual);
+        self.referee.with_findings(|findings| findings.setup.has_own_limits = is_virtual);
     }
 
     fn watch_time(&self) {
@@ -118,7 +118,7 @@ impl Lab {
             let progress = self.progress();
             thread::sleep(TEST_LIMIT / LOOKS);
             self.check_none_hangs();
-            if !self.referee.note(|notes| notes.has_own_limits) {
+            if !self.referee.with_findings(|findings| findings.setup.has_own_limits) {
                 look_count += 1;
             }
             if self.may_take_long() && progress != self.progress() {
@@ -136,9 +136,10 @@ impl Lab {
 
     fn check_none_hangs(&self) {
         // Stalls can starve a correct server, for example if it uses a channel as its lock.
-        let may_be_starved = self.referee.note(|notes| notes.has_stalls && !notes.has_ended_stalls);
+        let may_be_starved =
+            self.referee.with_findings(|findings| findings.setup.stalling == Stalling::Begun);
         if may_be_starved && self.hanging_call().or_else(|| self.hanging_operation()).is_some() {
-            self.referee.note(|notes| notes.has_ended_stalls = true);
+            self.referee.with_findings(|findings| findings.setup.stalling = Stalling::Ended);
             self.groups().iter().for_each(|group| group.end_stalls());
             thread::sleep(HANGS);
         }
@@ -160,7 +161,7 @@ impl Lab {
     }
 
     fn hanging_operation(&self) -> Option<Violation> {
-        if self.referee.note(|notes| notes.has_own_limits) {
+        if self.referee.with_findings(|findings| findings.setup.has_own_limits) {
             return None;
         }
         k_service::check_none_hangs(self.history.lock().operations(), now()).err()
@@ -169,7 +170,7 @@ impl Lab {
     /// Whether the test may exceed `TEST_LIMIT` while it makes progress. Under the real clock it
     /// may not, because the grader would stop the run.
     fn may_take_long(&self) -> bool {
-        clock() == Some(Clock::Virtual) && self.referee.note(|notes| notes.limits_each_round)
+        clock() == Some(Clock::Virtual) && self.referee.criteria.has_minor_failures
     }
 
     /// A counter that grows unless the scenario is blocked. Pauses count as progress, because each
@@ -242,6 +243,6 @@ impl Lab {
         groups.iter().for_each(|group| group.check_at_end());
         groups.iter().for_each(|group| group.kill_all());
         // The figures are stored last, because the test can still fail up to here.
-        self.referee.note(|notes| notes.figures = figures);
+        self.referee.with_findings(|findings| findings.figures = figures);
     }
 }

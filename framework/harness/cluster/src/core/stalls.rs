@@ -3,6 +3,7 @@
 use labrt_host::Stalls;
 
 use super::events::ServerEvent;
+use super::findings::Stalling;
 use super::group::{Group, GroupKind};
 
 impl<K: GroupKind> Group<K> {
@@ -10,10 +11,10 @@ impl<K: GroupKind> Group<K> {
     /// again. Does nothing under the real clock. If a call seems to hang, the lab ends all stalls for good.
     pub fn stall(&self, server: usize, stalls: Option<Stalls>) {
         if stalls.is_some() {
-            if self.referee.note(|notes| notes.has_ended_stalls) {
+            if self.referee.with_findings(|findings| findings.setup.stalling == Stalling::Ended) {
                 return;
             }
-            self.referee.note(|notes| notes.has_stalls = true);
+            self.referee.with_findings(|findings| findings.setup.stalling = Stalling::Begun);
         }
         if let Some(incarnation) = self.incarnation(server) {
             self.emit(server, || ServerEvent::Stalls(stalls.is_some()));

@@ -25,7 +25,7 @@ impl World {
             Conclusion::Linearizable => return,
             Conclusion::NotLinearizable(evidence) => {
                 let violation = wrong_read(history.operations(), &evidence);
-                self.referee().note(|notes| notes.evidence = Some(evidence));
+                self.referee().with_findings(|findings| findings.evidence = Some(evidence));
                 violation
             }
             Conclusion::GaveUp(gave_up) => Violation::new(Breach::NOT_DECIDED, ONE_ORDER, gave_up),
@@ -70,7 +70,7 @@ impl<K: GroupKind> Group<K> {
     pub fn check_log_bytes(&self, snapshot_above: usize) {
         // Count the run as one with snapshots even if none was made, because a missing snapshot
         // also falls under the snapshot rules.
-        self.referee.note(|notes| notes.has_snapshots = true);
+        self.referee.with_findings(|findings| findings.has_snapshots = true);
         let most = LOG_FACTOR_MAX * snapshot_above;
         let expected = format!(
             "at most {most} bytes of log, with snapshots above {}",

@@ -133,7 +133,7 @@ impl World {
 
     /// Notes that this scenario now provokes a violation of `rule`, for example by stalling threads.
     pub fn suspect(&self, rule: &'static str) {
-        self.referee.note(|notes| notes.suspect = Some(rule));
+        self.referee.with_findings(|findings| findings.setup.suspect = Some(rule));
     }
 
     /// Ends a run that did not reach its test's precondition. `awaited` completes the sentence "it
@@ -153,7 +153,7 @@ impl World {
 
     /// Describes what the seed has drawn for the whole run. A failure report shows this text.
     pub fn describe_setup(&self, text: String) {
-        self.referee.note(|notes| notes.stage = Some(text));
+        self.referee.with_findings(|findings| findings.setup.description = Some(text));
     }
 
     /// Begins the next drawn step, and returns how much of it the scenario must leave out.
@@ -161,8 +161,8 @@ impl World {
     /// Draw all steps before the first one begins, so that leaving out a step does not change the
     /// others.
     pub fn begin_step(&self) -> Option<Omission> {
-        self.referee.note(|notes| {
-            let steps = &mut notes.steps;
+        self.referee.with_findings(|findings| {
+            let steps = &mut findings.steps;
             steps.begun_count += 1;
             steps.omissions.get(&steps.begun_count).copied()
         })
@@ -170,15 +170,15 @@ impl World {
 
     /// The number of steps and phases that the scenario has described so far.
     pub fn taken_count(&self) -> usize {
-        self.referee.note(|notes| notes.steps.taken.len())
+        self.referee.with_findings(|findings| findings.steps.taken.len())
     }
 
     /// Describes the current step. Call it before the step acts. A later call in the same step
     /// appends its text.
     pub fn describe_step(&self, text: &str) {
         self.referee.emit(|| Event::Step(text.to_owned()));
-        self.referee.note(|notes| {
-            let Steps { begun_count: number, taken, .. } = &mut notes.steps;
+        self.referee.with_findings(|findings| {
+            let Steps { begun_count: number, taken, .. } = &mut findings.steps;
             match taken.last_mut() {
                 Some(step) if step.number == *number => step.text += &format!("; {text}"),
                 _ => taken.push(TakenStep { number: *number, at: now(), text: text.to_owned() }),
@@ -190,8 +190,8 @@ impl World {
     /// time.
     pub fn describe_phase(&self, text: &str) {
         self.referee.emit(|| Event::Step(text.to_owned()));
-        self.referee.note(|notes| {
-            let Steps { begun_count: number, taken, .. } = &mut notes.steps;
+        self.referee.with_findings(|findings| {
+            let Steps { begun_count: number, taken, .. } = &mut findings.steps;
             taken.push(TakenStep { number: *number, at: now(), text: text.to_owned() });
         });
     }

@@ -61,7 +61,7 @@ impl World {
     /// Registers a new client, and returns its number and its machine.
     pub(crate) fn add_client(&self) -> (usize, Machine) {
         let number = self.client_count.fetch_add(1, Ordering::Relaxed);
-        self.referee.note(|notes| notes.has_clients = true);
+        self.referee.with_findings(|findings| findings.setup.has_clients = true);
         if number == 0 {
             let attempts = self.referee.attempts.clone();
             self.network().tap(move |event| {

@@ -82,7 +82,7 @@ impl GroupKind for KvSrv {
         let operations = group.shared.kind.log.lock().history.operations.clone();
         if let Err(failure) = v_versions::check_linearizable(&operations) {
             let (violation, evidence) = *failure;
-            group.referee().note(|notes| notes.evidence = Some(evidence));
+            group.referee().with_findings(|findings| findings.evidence = Some(evidence));
             group.fail_with(violation);
         }
         group.check(v_versions::check_successes_reported(&operations));

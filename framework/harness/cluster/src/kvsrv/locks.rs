@@ -35,8 +35,8 @@ impl Deref for Locks {
 impl Lab {
     /// Starts a fake store, for the submission's locks.
     pub fn locks(&self, net: Net) -> Locks {
-        self.referee.note(|notes| {
-            notes.stage =
+        self.referee.with_findings(|findings| {
+            findings.setup.description =
                 Some("the store is a fake, so your server and clerk do not run".to_owned());
         });
         let server = self.single_server(Some(FakeStore::default()), net);

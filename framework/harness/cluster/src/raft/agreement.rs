@@ -7,7 +7,7 @@ use labrt::time::{Duration, Instant};
 use labrt_host::now;
 
 use super::cluster::Cluster;
-use crate::core::referee::Notes;
+use crate::core::findings::Findings;
 
 const AGREEMENT_LIMIT: Duration = Duration::from_secs(10);
 /// How long one attempt waits before the command is submitted again.
@@ -81,8 +81,12 @@ impl Cluster {
         const LEADERS_MAX: usize = 3;
         // Skip the check after one such wait has timed out. More could take the test beyond its
         // time limit.
-        let has_waited = |notes: &Notes| notes.warnings.iter().any(Violation::is_while_idle);
-        if self.referee().note(|notes| !notes.has_own_limits && has_waited(notes)) {
+        let has_waited =
+            |findings: &Findings| findings.warnings.iter().any(Violation::is_while_idle);
+        if self
+            .referee()
+            .with_findings(|findings| !findings.setup.has_own_limits && has_waited(findings))
+        {
             return;
         }
         for _ in 0..LEADERS_MAX {

@@ -50,7 +50,7 @@ impl Cluster {
     /// Checks that `start` has accepted a `command` that `server` applies. Scripted leaders make
     /// up commands of their own.
     pub(super) fn check_proposed(&self, server: usize, index: u64, command: &[u8]) -> Check {
-        if self.referee().note(|notes| notes.is_scripted) {
+        if self.referee().with_findings(|findings| findings.setup.is_scripted) {
             return Ok(());
         }
         let check = self.shared.kind.proposals.lock().check_applied(server, index, command);

@@ -32,7 +32,7 @@ impl<K: GroupKind> Group<K> {
 
     /// Runs `work` on the history of the voters. `None` if the group's voters are fixed.
     fn with_history<T>(&self, work: impl FnOnce(&mut VoterHistory) -> T) -> Option<T> {
-        self.referee.note(|notes| notes.voters.get_mut(&self.id()).map(work))
+        self.referee.with_findings(|findings| findings.voters.get_mut(&self.id()).map(work))
     }
 }
 
@@ -41,7 +41,7 @@ impl Cluster {
         self.checkers().let_voters_change();
         self.referee.emit(|| Event::InitialVoters(self.id(), initial_voters.clone()));
         let history = VoterHistory::new(self.len(), initial_voters);
-        self.referee.note(|notes| notes.voters.insert(self.id(), history));
+        self.referee.with_findings(|findings| findings.voters.insert(self.id(), history));
     }
 
     /// Asks `server` to make `target` the voters. `None` if the server is down.

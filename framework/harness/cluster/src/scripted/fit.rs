@@ -74,9 +74,9 @@ impl ScriptedPeers {
 
     fn give_up(&self, expected: &str, copied: &str) {
         // The run goes on with real peers, so it is no longer scripted.
-        self.referee().note(|notes| {
-            notes.is_scripted = false;
-            notes.stage = None;
+        self.referee().with_findings(|findings| {
+            findings.setup.is_scripted = false;
+            findings.setup.description = None;
         });
         self.check(Err(Violation::new(
             Breach::SCRIPT_MISFIT,

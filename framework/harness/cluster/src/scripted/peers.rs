@@ -132,10 +132,10 @@ impl ScriptedPeers {
         // own checks.
         cluster.checkers().close();
 
-        cluster.referee().note(|notes| {
-            notes.is_scripted = true;
+        cluster.referee().with_findings(|findings| {
+            findings.setup.is_scripted = true;
             let numbering = if hidden_count == 0 { "" } else { "; its log also counts no-op entries, which its apply channel does not" };
-            notes.stage = Some(format!(
+            findings.setup.description = Some(format!(
                 "the test scripts {}: it sends requests in their names to server {subject}, which is \
                  cut off from them{numbering}",
                 servers(&cluster.all_but(subject))

@@ -190,7 +190,7 @@ impl<'a> FailedRun<'a> {
             |action: &&ServerAction| action.at <= self.at && action.by.group() == Some(group);
         let Some(last) = self.trace.actions.iter().rfind(is_it) else { return };
         if let Party::Server(id) = last.by
-            && (self.notes.is_scripted || last.at == self.at)
+            && (self.findings.setup.is_scripted || last.at == self.at)
         {
             self.explain_act(last.by, Act::Now(id.number), violation);
         }
@@ -255,7 +255,7 @@ impl<'a> FailedRun<'a> {
                 .rfind(|action| {
                     !matches!(action.kind, ActionKind::Restarts | ActionKind::NamesVoters(..))
                 })
-                .filter(|action| self.notes.is_scripted || self.at < action.at + RECENTLY),
+                .filter(|action| self.findings.setup.is_scripted || self.at < action.at + RECENTLY),
             Act::Request(_) => actions.rfind(|action| rpc(action).is_some()),
             Act::Sent { index, .. } => actions.rfind(|action| match rpc(action) {
                 Some(Rpc::Append { prev, last, .. }) => prev < index && index <= last,

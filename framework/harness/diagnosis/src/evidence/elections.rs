@@ -158,7 +158,8 @@ impl<'a> FailedRun<'a> {
 
     /// Explains why a server started an election although it had a leader.
     pub(super) fn explain_candidacy(&mut self, group: GroupIndex) {
-        let is_heard = |call: &&Call| self.is_connected(call.from) || self.notes.is_scripted;
+        let is_heard =
+            |call: &&Call| self.is_connected(call.from) || self.findings.setup.is_scripted;
         let Some(last) = self.candidacies(group).rfind(is_heard) else { return };
         let is_same = |call: &&Call| call.from == last.from && call.rpc == last.rpc;
         let stood = self.candidacies(group).find(is_same).unwrap_or(last);

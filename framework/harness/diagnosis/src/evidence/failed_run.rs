@@ -6,7 +6,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
-use lab_cluster::Notes;
+use lab_cluster::Findings;
 use lab_messages::{GroupIndex, Party, ServerId};
 use lab_record::evidence::{Standing, micros};
 use lab_record::places::is_of_submission;
@@ -96,9 +96,9 @@ impl From<Option<String>> for Line {
 
 pub(super) struct FailedRun<'a> {
     pub(super) trace: &'a Trace,
-    pub(super) notes: &'a Notes,
+    pub(super) findings: &'a Findings,
     pub(super) failure: &'a Failure,
-    pub(super) findings: &'a [Finding],
+    pub(super) runtime_warnings: &'a [Finding],
     /// The time of the violation.
     pub(super) at: Duration,
 
@@ -112,7 +112,7 @@ impl Explanation {
     /// Explains `violation`, or else a failure that the runtime has found. `None` if the run was too
     /// long for its trace.
     pub(crate) fn of(run: &Run<'_>, trace: &Trace, violation: Option<&Violation>) -> Option<Self> {
-        let Run { notes, failure, findings, .. } = *run;
+        let Run { findings, failure, runtime_warnings, .. } = *run;
         let at = violation.and_then(Violation::found_at).unwrap_or(failure.at);
         // A trace that filled up later is still used: an early bug often causes the flood of
         // messages that fills it.
@@ -122,9 +122,9 @@ impl Explanation {
         let harm = Harm::of(run, violation);
         let mut run = FailedRun {
             trace,
-            notes,
-            failure,
             findings,
+            failure,
+            runtime_warnings,
             at,
             timeline: Timeline::default(),
             told_sections: BTreeSet::new(),
@@ -151,9 +151,9 @@ impl<'a> FailedRun<'a> {
         let act = violation.act.as_deref().copied();
         let actor = act
             .and_then(Act::server)
-            .filter(|number| self.notes.groups.get(group.0).is_some_and(|it| *number < it.len()))
+            .filter(|number| self.findings.groups.get(group.0).is_some_and(|it| *number < it.len()))
             .map(|number| Party::Server(ServerId { group, number }));
-        if self.notes.groups.len() <= group.0 {
+        if self.findings.groups.len() <= group.0 {
             return;
         }
         match breach.trail {
@@ -199,7 +199,7 @@ impl<'a> FailedRun<'a> {
             self.explain_act(actor, *act, violation);
         } else if let Some(waiting) = self.waiting_operation(violation) {
             self.follow_operation(waiting);
-        } else if violation.breach.is_safety() && !self.notes.has_clients {
+        } else if violation.breach.is_safety() && !self.findings.setup.has_clients {
             self.explain_last_act(group, violation);
         } else if !violation.breach.is_safety() {
             self.explain_stuck_call();
@@ -265,32 +265,32 @@ impl<'a> FailedRun<'a> {
 
     pub(super) fn lane(&self, party: Party) -> Option<usize> {
         let Party::Server(id) = party else { return None };
-        Some(self.notes.groups.get(id.group.0)?.offset + id.number)
+        Some(self.findings.groups.get(id.group.0)?.offset + id.number)
     }
 
     pub(super) fn servers(&self, group: GroupIndex) -> Vec<Party> {
-        let numbers = 0..self.notes.groups[group.0].len();
+        let numbers = 0..self.findings.groups[group.0].len();
         numbers.map(|number| Party::Server(ServerId { group, number })).collect()
     }
 
     pub(super) fn has_fixed_voters(&self, group: GroupIndex) -> bool {
-        !self.notes.voters.contains_key(&group)
+        !self.findings.voters.contains_key(&group)
     }
 
     /// The quorum of `group`, which must have fixed voters.
     pub(super) fn quorum(&self, group: GroupIndex) -> Quorum {
-        Quorum::of(self.notes.groups[group.0].len())
+        Quorum::of(self.findings.groups[group.0].len())
     }
 
     /// Whether `server` was up and connected when the run failed.
     pub(super) fn is_connected(&self, server: Party) -> bool {
-        let status = self.lane(server).and_then(|lane| self.notes.servers.get(lane));
+        let status = self.lane(server).and_then(|lane| self.findings.servers.get(lane));
         status.is_some_and(|status| status.standing == Standing::Connected)
     }
 
     /// Whether `server` was up, and the test had not called its `kill`, when the run failed.
     pub(super) fn is_serving(&self, server: Party) -> bool {
-        let status = self.lane(server).and_then(|lane| self.notes.servers.get(lane));
+        let status = self.lane(server).and_then(|lane| self.findings.servers.get(lane));
         status.is_some_and(|status| status.standing != Standing::Crashed && !status.is_killed)
     }
 

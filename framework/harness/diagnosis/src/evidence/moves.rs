@@ -26,7 +26,7 @@ pub(super) struct Move {
 
 impl<'a> FailedRun<'a> {
     pub(super) fn group_with(&self, id: GroupId) -> Option<GroupIndex> {
-        Some(self.notes.groups.iter().find(|it| it.label == Some(Label::Shards(id)))?.group)
+        Some(self.findings.groups.iter().find(|it| it.label == Some(Label::Shards(id)))?.group)
     }
 
     /// The group that owns the key of `operation` in the latest configuration.
@@ -99,7 +99,7 @@ impl<'a> FailedRun<'a> {
         // that move may be behind, too.
         let mut group = owner;
         let mut number = own.map_or(u64::MAX, |it| it.number);
-        for _ in 0..self.notes.groups.len() {
+        for _ in 0..self.findings.groups.len() {
             number = number.min(self.config_number(group));
             let partners = moves
                 .iter()
@@ -289,7 +289,7 @@ impl<'a> FailedRun<'a> {
         self.tell_final(Party::Test, text, None);
         let is_transfer = |call: &&Call| {
             let is_of_shards = |party: Party| {
-                let label = party.group().and_then(|it| self.notes.groups[it.0].label);
+                let label = party.group().and_then(|it| self.findings.groups[it.0].label);
                 matches!(label, Some(Label::Shards(_)))
             };
             is_of_shards(call.from) && is_of_shards(call.to) && call.from.group() != call.to.group()

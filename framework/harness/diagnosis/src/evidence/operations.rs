@@ -31,7 +31,7 @@ impl<'a> FailedRun<'a> {
 
     /// The operation whose answer shows the violation.
     pub(super) fn wrong_answer(&self, violation: &Violation) -> Option<&'a Operation> {
-        let (client, until) = match (violation.act.as_deref(), &self.notes.evidence) {
+        let (client, until) = match (violation.act.as_deref(), &self.findings.evidence) {
             (Some(Act::Answer { client, until }), _) => (*client, *until),
             (None, Some(evidence)) => {
                 let blocked = evidence.operations.get(evidence.blocked)?;
@@ -134,7 +134,7 @@ impl<'a> FailedRun<'a> {
                 self.clue(rules, Strength::Strong, &text);
             }
         }
-        if !self.notes.groups.iter().any(|group| group.has_raft) {
+        if !self.findings.groups.iter().any(|group| group.has_raft) {
             self.note_gaps(call.to, call.answered().unwrap_or(self.at), call.handler.as_slice());
         }
     }
@@ -188,7 +188,7 @@ impl<'a> FailedRun<'a> {
             return self.explain_last_call(operation, last);
         }
         let Some(group) = self.owner_of(operation).or(last.to.group()) else { return };
-        if !self.notes.groups[group.0].has_raft {
+        if !self.findings.groups[group.0].has_raft {
             let answered = calls.iter().rfind(|call| call.reply.is_some()).unwrap_or(last);
             return self.tell_exchange(
                 "the client goes on asking; its last answered request is",

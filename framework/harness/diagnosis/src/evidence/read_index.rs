@@ -77,7 +77,7 @@ impl FailedRun<'_> {
             );
             self.clue(&[F2], Strength::Strong, &reason);
             self.tell_final(server, reason, None);
-            let voters = self.notes.voters.get(&group).map(|it| members(it.at(index)));
+            let voters = self.findings.voters.get(&group).map(|it| members(it.at(index)));
             if voters.is_some_and(|it| !it.contains(&read.server)) {
                 self.advise(
                     F2,

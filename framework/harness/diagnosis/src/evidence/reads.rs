@@ -186,7 +186,7 @@ impl FailedRun<'_> {
         };
         let restores = |action: &&ServerAction| {
             let is_restore = match action.kind {
-                ActionKind::Restarts => self.notes.has_snapshots,
+                ActionKind::Restarts => self.findings.has_snapshots,
                 ActionKind::Answers(call) => self.trace.calls[call].rpc.is_snapshot(),
                 _ => false,
             };

@@ -29,9 +29,10 @@ struct Journey {
 impl<'a> FailedRun<'a> {
     pub(super) fn follow_entry(&mut self, group: GroupIndex) {
         let mut servers = self.servers(group);
-        servers.retain(|server| self.notes.is_scripted || self.is_connected(*server));
+        servers.retain(|server| self.findings.setup.is_scripted || self.is_connected(*server));
         // Inside a service, the harness cannot see the apply channel.
-        if !self.notes.has_clients && servers.iter().any(|server| self.explain_undelivered(*server))
+        if !self.findings.setup.has_clients
+            && servers.iter().any(|server| self.explain_undelivered(*server))
         {
             return;
         }
@@ -61,7 +62,7 @@ impl<'a> FailedRun<'a> {
             self.explain_unacknowledged(journey, *follower);
         } else if let Some(follower) = servers.iter().find(|it| self.delivered(**it) < index) {
             self.explain_unannounced(journey, *follower);
-        } else if !self.notes.has_clients && self.delivered(leader) < index {
+        } else if !self.findings.setup.has_clients && self.delivered(leader) < index {
             let text = format!(
                 "{name} has announced commit index {announced}, and has not applied index {index}"
             );
@@ -133,7 +134,7 @@ impl<'a> FailedRun<'a> {
     }
 
     fn delivered(&self, server: Party) -> u64 {
-        if self.notes.has_clients {
+        if self.findings.setup.has_clients {
             return u64::MAX;
         }
         self.last_delivery(server).and_then(index_of).unwrap_or(0)
@@ -145,7 +146,7 @@ impl<'a> FailedRun<'a> {
         let restart = self.last_restart(server);
         // A service may have read its snapshot itself, so the first index after a restart is not known.
         let before_restart =
-            |action: &&ServerAction| Some(action.at) < restart && self.notes.has_snapshots;
+            |action: &&ServerAction| Some(action.at) < restart && self.findings.has_snapshots;
         let known = self.actions(server).filter(before_restart).filter_map(index_of).max();
         let delivered = self.last_delivery(server).and_then(index_of).or(known).unwrap_or(0);
         let announces = |(_, call): &(usize, &Call)| {

@@ -232,7 +232,7 @@ impl FailedRun<'_> {
                     seconds(gap.at)
                 );
                 let rule = match trace.threads.all.get(&gap.thread).map(|thread| thread.trigger) {
-                    _ if self.notes.groups.iter().all(|group| !group.has_raft) => V3,
+                    _ if self.findings.groups.iter().all(|group| !group.has_raft) => V3,
                     Some(Trigger::Reply(_)) => L5,
                     Some(Trigger::Timer(..)) => L2,
                     _ => L3,

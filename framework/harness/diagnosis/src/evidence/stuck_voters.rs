@@ -17,7 +17,7 @@ use crate::rule_id::RuleId::*;
 
 impl<'a> FailedRun<'a> {
     pub(super) fn explain_stuck_voters(&mut self, group: GroupIndex) {
-        let Some(history) = self.notes.voters.get(&group) else { return };
+        let Some(history) = self.findings.voters.get(&group) else { return };
         let claim = |server: Party| {
             let last = self.actions(server).rev().find_map(|action| match action.kind {
                 ActionKind::Tells(state) => Some(state),

@@ -32,14 +32,14 @@ pub(super) fn span(time: Duration) -> String {
 impl FailedRun<'_> {
     pub(super) fn name(&self, party: Party) -> String {
         match party {
-            Party::Server(id) => self.notes.groups[id.group.0].names[id.number].clone(),
+            Party::Server(id) => self.findings.groups[id.group.0].names[id.number].clone(),
             Party::Client(number) => format!("client {number}"),
             Party::Test => "the test".to_owned(),
         }
     }
 
     pub(super) fn group_name(&self, group: GroupIndex) -> String {
-        self.notes.groups[group.0].label.map_or("the cluster".to_owned(), |it| it.to_string())
+        self.findings.groups[group.0].label.map_or("the cluster".to_owned(), |it| it.to_string())
     }
 
     pub(super) fn caller(&self, call: &Call) -> String {

@@ -39,7 +39,7 @@ impl<'a> FailedRun<'a> {
     /// the `actor`, comes before the others.
     pub(super) fn tell_ended_thread(&mut self, actor: Option<Party>) {
         let mut ended = Vec::new();
-        for members in &self.notes.groups {
+        for members in &self.findings.groups {
             for server in self.servers(members.group).into_iter().filter(|it| self.is_serving(*it))
             {
                 for (number, thread) in self.threads_of_make(server) {

@@ -15,7 +15,7 @@ impl<'a> FailedRun<'a> {
     pub(super) fn explain_wrong_voters(&mut self, group: GroupIndex, act: Option<Act>) {
         let Some((act, number)) = act.and_then(|act| Some((act, act.server()?))) else { return };
         let server = self.servers(group)[number];
-        match (self.notes.voters.get(&group).and_then(|it| it.wrong_answer()), act) {
+        match (self.findings.voters.get(&group).and_then(|it| it.wrong_answer()), act) {
             (Some(wrong), _) => self.explain_named_voters(group, server, wrong),
             (None, Act::Election(_)) => {
                 self.explain_won_election(server, self.term_before(server, self.at))
@@ -147,7 +147,7 @@ impl<'a> FailedRun<'a> {
             action.by.group() == Some(group) && action.kind == ActionKind::Accepts(index)
         };
         let Some(start) = self.trace.actions.iter().rfind(is_start) else { return };
-        let Some(history) = self.notes.voters.get(&group) else { return };
+        let Some(history) = self.findings.voters.get(&group) else { return };
         let leader = start.by;
         let name = self.name(start.by);
         if let Some((target, _)) = self.last_target(leader) {
@@ -177,7 +177,7 @@ impl<'a> FailedRun<'a> {
     /// the request shows.
     pub(super) fn note_early_steps(&mut self, group: GroupIndex) {
         const RECENT_COUNT: usize = 3;
-        let Some(history) = self.notes.voters.get(&group) else { return };
+        let Some(history) = self.findings.voters.get(&group) else { return };
         for (place, step) in history.steps().iter().enumerate().rev().take(RECENT_COUNT) {
             let index = step.index;
             let Some((call, term)) = self.first_request_with(group, step) else { continue };

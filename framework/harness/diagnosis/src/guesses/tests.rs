@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use lab_cluster::Notes;
+use lab_cluster::Findings;
 use lab_rules::Act;
 use labrt_host::{Failure, FailureKind};
 
@@ -17,86 +17,86 @@ fn violation(breach: Breach) -> Violation {
 }
 
 /// A run that has had the `earlier` violations, and has failed with the `last` one.
-fn notes(earlier: &[Breach], last: Violation) -> Notes {
-    let mut notes = Notes::default();
-    notes.warnings = earlier.iter().copied().map(violation).collect();
-    notes.violation = Some(last);
-    notes
+fn findings(earlier: &[Breach], last: Violation) -> Findings {
+    let mut findings = Findings::default();
+    findings.warnings = earlier.iter().copied().map(violation).collect();
+    findings.violation = Some(last);
+    findings
 }
 
 fn targeting(rules: &'static [&'static str]) -> Aim {
     Aim { title: "a targeted test", rules, is_aimed: true }
 }
 
-fn diagnose(failure: &Failure, notes: &Notes, test: Aim) -> Diagnosis {
-    Diagnosis::of(&Run { failure, findings: &[], notes, test, trace: None })
+fn diagnose(failure: &Failure, findings: &Findings, test: Aim) -> Diagnosis {
+    Diagnosis::of(&Run { failure, runtime_warnings: &[], findings, test, trace: None })
 }
 
 /// The origin, the proven rule, and the guesses.
-fn causes(notes: &Notes, test: Aim) -> (Option<Breach>, Option<RuleId>, Vec<RuleId>) {
-    let Diagnosis { origin, proven, guesses, .. } = diagnose(&Failure::default(), notes, test);
+fn causes(findings: &Findings, test: Aim) -> (Option<Breach>, Option<RuleId>, Vec<RuleId>) {
+    let Diagnosis { origin, proven, guesses, .. } = diagnose(&Failure::default(), findings, test);
     (origin, proven, guesses.iter().map(|it| it.rule).collect())
 }
 
 #[test]
 fn a_proven_rule_is_no_guess_and_gets_the_hint() {
-    let notes = notes(&[], violation(Breach::TWO_VOTES));
-    assert_eq!(causes(&notes, targeting(&["E8"])), (None, Some(E5), vec![E8]));
-    let hint = diagnose(&Failure::default(), &notes, targeting(&["E8"])).hint;
+    let findings = findings(&[], violation(Breach::TWO_VOTES));
+    assert_eq!(causes(&findings, targeting(&["E8"])), (None, Some(E5), vec![E8]));
+    let hint = diagnose(&Failure::default(), &findings, targeting(&["E8"])).hint;
     assert_eq!(hint.and_then(|it| it.rule).as_deref(), Some("E5"));
 }
 
 #[test]
 fn a_suspect_without_a_reason_is_no_guess() {
-    let specific = notes(&[], violation(Breach::TWO_LEADERS));
+    let specific = findings(&[], violation(Breach::TWO_LEADERS));
     assert_eq!(causes(&specific, CLASSIC), (None, None, vec![E5]), "E7 and L5 have no reason");
-    let vague = notes(&[], violation(Breach::DIFFERENT_COMMANDS));
+    let vague = findings(&[], violation(Breach::DIFFERENT_COMMANDS));
     assert_eq!(causes(&vague, CLASSIC), (None, None, vec![]));
 }
 
 #[test]
 fn the_list_of_the_violation_decides_a_tie_and_a_second_source_wins() {
-    let tie = notes(&[], violation(Breach::TWO_LEADERS));
+    let tie = findings(&[], violation(Breach::TWO_LEADERS));
     assert_eq!(causes(&tie, targeting(&["L5"])).2, [E5, L5]);
-    let twice = notes(&[], violation(Breach::TWO_LEADERS).suspecting(Some("L5")));
+    let twice = findings(&[], violation(Breach::TWO_LEADERS).suspecting(Some("L5")));
     assert_eq!(causes(&twice, targeting(&["L5"])).2, [L5, E5]);
 }
 
 #[test]
 fn the_cause_that_a_check_names_hides_the_weak_guesses() {
-    let notes = notes(&[], violation(Breach::TWO_LEADERS).likely_caused_by(Some("E7")));
-    assert_eq!(causes(&notes, targeting(&["L5"])).2, [E7]);
+    let findings = findings(&[], violation(Breach::TWO_LEADERS).likely_caused_by(Some("E7")));
+    assert_eq!(causes(&findings, targeting(&["L5"])).2, [E7]);
 }
 
 #[test]
 fn a_test_that_gets_no_leader_points_to_no_rule() {
-    let stuck = notes(&[], violation(Breach::NO_LEADER));
+    let stuck = findings(&[], violation(Breach::NO_LEADER));
     assert_eq!(causes(&stuck, targeting(&["E4"])).2, []);
-    let differs = notes(&[], violation(Breach::DIFFERENT_COMMANDS));
+    let differs = findings(&[], violation(Breach::DIFFERENT_COMMANDS));
     assert_eq!(causes(&differs, targeting(&["A4"])).2, [A4]);
 }
 
 #[test]
 fn a_rule_about_restarts_needs_a_restart() {
-    let mut notes = notes(&[], violation(Breach::TWO_LEADERS));
-    assert_eq!(causes(&notes, targeting(&["P1"])).2, [E5]);
-    notes.has_restarts = true;
-    assert_eq!(causes(&notes, targeting(&["P1"])).2, [E5, P1]);
+    let mut findings = findings(&[], violation(Breach::TWO_LEADERS));
+    assert_eq!(causes(&findings, targeting(&["P1"])).2, [E5]);
+    findings.faults.insert(lab_record::FaultKind::Restart);
+    assert_eq!(causes(&findings, targeting(&["P1"])).2, [E5, P1]);
 }
 
 #[test]
 fn an_earlier_violation_with_a_common_rule_comes_first_unless_it_is_frequent() {
     let earlier = [Breach::TWO_VOTES, Breach::COMMIT_OF_OLD_TERM];
-    let mut notes = notes(&earlier, violation(Breach::DIFFERENT_COMMANDS));
-    assert_eq!(causes(&notes, CLASSIC), (Some(Breach::COMMIT_OF_OLD_TERM), Some(C1), vec![]));
-    notes.frequent_hazards.push(Breach::COMMIT_OF_OLD_TERM);
-    assert_eq!(causes(&notes, CLASSIC), (None, None, vec![E5]), "the first is only a guess");
+    let mut findings = findings(&earlier, violation(Breach::DIFFERENT_COMMANDS));
+    assert_eq!(causes(&findings, CLASSIC), (Some(Breach::COMMIT_OF_OLD_TERM), Some(C1), vec![]));
+    findings.frequent_hazards.push(Breach::COMMIT_OF_OLD_TERM);
+    assert_eq!(causes(&findings, CLASSIC), (None, None, vec![E5]), "the first is only a guess");
 }
 
 #[test]
 fn entries_of_a_deposed_leader_explain_different_commands_but_not_two_leaders() {
     let origin =
-        |last| causes(&notes(&[Breach::STALE_LEADER_ACCEPTED], violation(last)), CLASSIC).0;
+        |last| causes(&findings(&[Breach::STALE_LEADER_ACCEPTED], violation(last)), CLASSIC).0;
     assert_eq!(origin(Breach::DIFFERENT_COMMANDS), Some(Breach::STALE_LEADER_ACCEPTED));
     assert_eq!(origin(Breach::TWO_LEADERS), None);
 }
@@ -104,25 +104,25 @@ fn entries_of_a_deposed_leader_explain_different_commands_but_not_two_leaders() 
 #[test]
 fn the_violation_that_the_test_provokes_comes_before_an_older_one() {
     let earlier = [Breach::COMMIT_OF_OLD_TERM, Breach::TWO_VOTES];
-    let notes = notes(&earlier, violation(Breach::DIFFERENT_COMMANDS));
-    assert_eq!(causes(&notes, targeting(&["E5"])).0, Some(Breach::TWO_VOTES));
+    let findings = findings(&earlier, violation(Breach::DIFFERENT_COMMANDS));
+    assert_eq!(causes(&findings, targeting(&["E5"])).0, Some(Breach::TWO_VOTES));
 }
 
 #[test]
 fn an_unlinked_violation_of_raft_explains_no_failure_of_a_service() {
-    let mut notes = notes(&[Breach::TWO_VOTES], violation(Breach::APPLIED_TWICE));
-    assert_eq!(causes(&notes, CLASSIC), (None, None, vec![E5]));
-    notes.has_clients = true;
-    assert_eq!(causes(&notes, CLASSIC), (None, None, vec![]));
+    let mut findings = findings(&[Breach::TWO_VOTES], violation(Breach::APPLIED_TWICE));
+    assert_eq!(causes(&findings, CLASSIC), (None, None, vec![E5]));
+    findings.setup.has_clients = true;
+    assert_eq!(causes(&findings, CLASSIC), (None, None, vec![]));
 }
 
 #[test]
 fn only_an_earlier_step_of_the_same_server_comes_before_a_proof() {
     let after_step_of = |server| {
         let last = violation(Breach::LEADER_WITHOUT_VOTES).by(Act::Now(0));
-        let mut notes = notes(&[], last);
-        notes.warnings.push(violation(Breach::LATE_VOTE_COUNTED).by(Act::Now(server)));
-        causes(&notes, CLASSIC)
+        let mut findings = findings(&[], last);
+        findings.warnings.push(violation(Breach::LATE_VOTE_COUNTED).by(Act::Now(server)));
+        causes(&findings, CLASSIC)
     };
     assert_eq!(after_step_of(0), (Some(Breach::LATE_VOTE_COUNTED), Some(E7), vec![]));
     assert_eq!(after_step_of(1), (None, Some(E7), vec![]));
@@ -135,10 +135,10 @@ fn a_latent_violation_comes_before_the_rule_of_an_assertion() {
         message: "C5: too far".to_owned(),
         ..Failure::default()
     };
-    let mut notes = Notes::default();
-    assert_eq!(diagnose(&panic, &notes, CLASSIC).proven, Some(C5));
-    notes.warnings.push(violation(Breach::TWO_VOTES));
-    let diagnosis = diagnose(&panic, &notes, targeting(&["E5"]));
+    let mut findings = Findings::default();
+    assert_eq!(diagnose(&panic, &findings, CLASSIC).proven, Some(C5));
+    findings.warnings.push(violation(Breach::TWO_VOTES));
+    let diagnosis = diagnose(&panic, &findings, targeting(&["E5"]));
     assert_eq!((diagnosis.proven, diagnosis.guesses[0].rule), (Some(E5), C5));
 }
 
@@ -147,9 +147,9 @@ fn only_an_assertion_of_a_rule_follows_from_the_violation_of_another_server() {
     let origin = |message: &str| {
         let message = message.to_owned();
         let panic = Failure { kind: FailureKind::Panic, message, ..Failure::default() };
-        let mut notes = Notes::default();
-        notes.warnings.push(violation(Breach::COMMIT_OF_OLD_TERM).by(Act::Now(2)));
-        diagnose(&panic, &notes, targeting(&["C1"])).origin
+        let mut findings = Findings::default();
+        findings.warnings.push(violation(Breach::COMMIT_OF_OLD_TERM).by(Act::Now(2)));
+        diagnose(&panic, &findings, targeting(&["C1"])).origin
     };
     assert_eq!(origin("C3: an entry is lost"), Some(Breach::COMMIT_OF_OLD_TERM));
     assert_eq!(origin("index out of range"), None);
@@ -157,9 +157,9 @@ fn only_an_assertion_of_a_rule_follows_from_the_violation_of_another_server() {
 
 /// The origin of a failure after one earlier violation, in a test that targets the rules of both.
 fn origin(earlier: Violation, last: Violation) -> Option<Breach> {
-    let mut notes = notes(&[], last);
-    notes.warnings.push(earlier);
-    causes(&notes, targeting(&["E5", "C1"])).0
+    let mut findings = findings(&[], last);
+    findings.warnings.push(earlier);
+    causes(&findings, targeting(&["E5", "C1"])).0
 }
 
 #[test]

@@ -62,7 +62,7 @@ impl FailedRun<'_> {
         if violation.is_none() && !is_panic {
             return None;
         }
-        let mut groups = self.notes.groups.iter().filter(|members| members.has_raft);
+        let mut groups = self.findings.groups.iter().filter(|members| members.has_raft);
         let group = match harm.lane {
             Some(lane) => groups.rfind(|members| members.offset <= lane)?.group,
             None => violation?.group.as_ref().map_or(groups.next()?.group, |it| it.group),

@@ -10,9 +10,9 @@ use super::failed_run::FailedRun;
 impl FailedRun<'_> {
     /// Adds the runtime's findings. Each of them can explain any missed limit.
     pub(super) fn tell_findings(&mut self) {
-        for finding in self.findings {
+        for finding in self.runtime_warnings {
             let machine = finding.machine.as_deref().unwrap_or("the test");
-            let mut servers = self.notes.groups.iter().flat_map(|it| self.servers(it.group));
+            let mut servers = self.findings.groups.iter().flat_map(|it| self.servers(it.group));
             let party = servers.find(|it| self.name(*it) == machine).unwrap_or(Party::Test);
             match finding.kind {
                 FindingKind::ForgottenNotify { waits_at, changed_at, since } => {
