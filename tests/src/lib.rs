@@ -44,10 +44,8 @@ mod scenarios;
 use std::process::ExitCode;
 
 pub use battery::TESTS;
-pub use lab_harness::rules::{Act, Breach, RULES, Rule, Violation, rule};
-pub use lab_harness::{
-    CountingAllocator, StudentCrate, Submission, Test, Verdict, linearizability,
-};
+pub use lab_harness::{Submission, Test};
+pub use labrt_host::heap::CountingAllocator;
 pub use lineup::Lineup;
 
 /// The main function of a battery binary. Tests `submission` with the arguments of the process.
@@ -58,9 +56,4 @@ pub fn main(submission: Submission) -> ExitCode {
 /// Like [`main`], with tests of your own after those of the battery.
 pub fn main_with(submission: Submission, own: &[Test]) -> ExitCode {
     Lineup::new(submission).with(own).main()
-}
-
-/// Like [`main_with`], but leaves out the scenarios that need a crate which `submission` lacks.
-pub fn main_with_scenarios(submission: Submission, scenarios: &[Test]) -> ExitCode {
-    Lineup::new(submission).with_scenarios(scenarios).main()
 }

@@ -5,7 +5,8 @@
 
 use std::process::ExitCode;
 
-use lab_harness::{Battery, StudentCrate, Submission, Test};
+use lab_harness::{StudentCrate, Submission, Test};
+use lab_runner::Battery;
 use toml::Table;
 
 use crate::{TESTS, points};
@@ -69,7 +70,7 @@ impl Lineup {
         };
         tests.extend(self.further);
         note_withheld(&tests, &withheld);
-        lab_harness::main(Battery { tests: &tests, points: points::of_test }, self.submission)
+        lab_runner::main(Battery { tests: &tests, points: points::of_test }, self.submission)
     }
 }
 

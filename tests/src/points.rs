@@ -4,7 +4,7 @@
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use lab_harness::own_workspace;
+use lab_runner::own_workspace;
 use toml::{Table, Value};
 
 pub(crate) fn parse(text: &str) -> Result<Table, toml::de::Error> {

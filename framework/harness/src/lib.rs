@@ -17,32 +17,13 @@
 #![forbid(unsafe_code)]
 
 pub mod cluster;
-mod logging;
-mod penalty;
-mod runner;
-mod test;
 
 pub use cluster::{StudentCrate, Submission};
 pub use lab_messages::{GroupIndex, Party, ServerId};
 #[doc(inline)]
 pub use lab_random as random;
-/// The result of a run.
-pub use lab_record::Outcome as Verdict;
-pub use lab_record::coverage;
 pub use lab_rules::Quorum;
-pub use labrt_host::heap::CountingAllocator;
-#[doc(hidden)]
-pub use runner::own_workspace;
-pub use runner::{RunResult, Runner, Settings, TestRun, main};
-pub use test::{Approach, Battery, Test};
-
-/// Checks whether a single copy of the service could have given the answers that the clients got. A
-/// [`History`](linearizability::History) records them, and [`check`](linearizability::check) judges them.
-pub mod linearizability {
-    pub use lab_history::{
-        Action, Budget, Conclusion, Evidence, History, KvInput, Operation, check,
-    };
-}
+pub use lab_runner::{Approach, Test};
 
 /// Messages between servers, read by the field names of Figure 2 and Figure 13.
 pub mod messages {

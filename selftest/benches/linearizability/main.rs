@@ -8,7 +8,7 @@ mod workload;
 
 use std::time::Duration;
 
-use lab_tests::linearizability::{Budget, Conclusion, KvInput, Operation, check};
+use lab_history::{Budget, Conclusion, KvInput, Operation, check};
 use serde_json::json;
 use workload::{FIFTY_CLIENTS, Fault, Workload};
 

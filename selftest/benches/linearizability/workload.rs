@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use lab_tests::linearizability::{Action, KvInput, Operation};
+use lab_history::{Action, KvInput, Operation};
 use rand::rngs::ChaCha8Rng;
 use rand::{Rng, RngExt, SeedableRng};
 

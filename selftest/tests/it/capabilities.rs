@@ -1,8 +1,11 @@
 //! A test must work without each capability, such as persistence, that it does not declare.
 
+use lab_harness::Approach;
 use lab_harness::cluster::Capability::{self, *};
-use lab_harness::{Approach, TestRun};
-use lab_tests::{Breach, Submission, TESTS, Test, Verdict};
+use lab_harness::rules::Breach;
+use lab_record::Outcome as Verdict;
+use lab_runner::TestRun;
+use lab_tests::{Submission, TESTS, Test};
 use labrt_host::RunConfig;
 
 use crate::common::run_test;

@@ -5,7 +5,8 @@ use std::path::Path;
 
 use lab_harness::rules::{Breach, Severity};
 use lab_mutants::{Catalogue, Witness, apply, guide};
-use lab_tests::{RULES, TESTS};
+use lab_rules::RULES;
+use lab_tests::TESTS;
 
 /// Rules without mutants: nobody can break L1 in safe Rust, and the mutants of other rules break
 /// S4.
@@ -53,7 +54,7 @@ fn every_letter_of_every_rule_has_a_mutant_or_a_reason() {
         }
     }
     for (rule, letters) in &letters {
-        assert!(lab_tests::rule(rule).is_some(), "the catalogue names {rule}, which is no rule");
+        assert!(lab_rules::rule(rule).is_some(), "the catalogue names {rule}, which is no rule");
         let all = "abcdefghij".split("").filter(|letter| !letter.is_empty());
         let wanted: Vec<&str> = all.take(letters.len()).collect();
         assert_eq!(*letters, wanted, "the letters of {rule} have a gap or a wrong order");
@@ -77,7 +78,7 @@ fn mutants_name_known_rules_and_tests() {
     for (of, mutant) in catalogue.mutants() {
         for rule in &mutant.beside {
             assert!(
-                lab_tests::rule(rule).is_some(),
+                lab_rules::rule(rule).is_some(),
                 "{} names {rule}, which is no rule",
                 mutant.name
             );

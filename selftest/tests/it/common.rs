@@ -1,6 +1,6 @@
 //! Runs a test in this process.
 
-use lab_harness::{Battery, Runner, Settings, TestRun};
+use lab_runner::{Battery, Runner, Settings, TestRun};
 use lab_tests::{Submission, TESTS, Test};
 use labrt_host::RunConfig;
 

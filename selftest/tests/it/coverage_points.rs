@@ -1,11 +1,13 @@
 //! A run reports only the coverage points that it reaches, and fault schedules reach the rare ones.
 
+use lab_harness::Approach;
 use lab_harness::cluster::{Lab, Net};
-use lab_harness::coverage::Circumstance::{self, *};
-use lab_harness::coverage::{Combination, Coverage};
 use lab_harness::random::wide::{self, Trial};
-use lab_harness::{Approach, Runner, Settings, TestRun};
-use lab_tests::{Submission, TESTS, Test, Verdict};
+use lab_record::Outcome as Verdict;
+use lab_record::coverage::Circumstance::{self, *};
+use lab_record::coverage::{Combination, Coverage};
+use lab_runner::{Runner, Settings, TestRun};
+use lab_tests::{Submission, TESTS, Test};
 use labrt_host::RunConfig;
 
 use crate::common::runner;

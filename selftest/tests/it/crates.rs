@@ -1,8 +1,10 @@
 //! Each test of the battery declares the student crates that it runs, and gets no others. So the
 //! reference fails a test that declares too few. This file finds a test that declares too many.
 
+use lab_harness::StudentCrate;
 use lab_harness::cluster::{Lab, Net};
-use lab_tests::{StudentCrate, Submission, TESTS, Test, Verdict};
+use lab_record::Outcome as Verdict;
+use lab_tests::{Submission, TESTS, Test};
 use labrt_host::RunConfig;
 
 use crate::common::run_test;

@@ -3,10 +3,12 @@
 use std::sync::Arc;
 
 use lab_harness::cluster::{Lab, Net};
-use lab_harness::{Submission, Test, TestRun};
+use lab_harness::{Submission, Test};
 use lab_picture::{Kind, Picture};
 use lab_record::Failure;
-use lab_tests::{RULES, TESTS};
+use lab_rules::RULES;
+use lab_runner::TestRun;
+use lab_tests::TESTS;
 use labapi::{ApplyMsg, KvClerk, NotLeader, Persister, Raft as _, Started, State};
 use labrpc::{ClientEnd, Service};
 use labrt::channel::Sender;

@@ -4,9 +4,12 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use lab_extensions::TESTS;
-use lab_harness::{Approach, TestRun};
+use lab_harness::Approach;
+use lab_harness::rules::Breach;
 use lab_picture::Kind;
-use lab_tests::{Breach, Submission, Test, Verdict};
+use lab_record::Outcome as Verdict;
+use lab_runner::TestRun;
+use lab_tests::{Submission, Test};
 use labapi::extensions::Declined;
 use labapi::{ApplyMsg, NotLeader, Persister, Raft, Started, State};
 use labrpc::{ClientEnd, Service};

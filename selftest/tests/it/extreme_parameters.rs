@@ -3,10 +3,13 @@
 use std::collections::BTreeSet;
 use std::sync::atomic::{AtomicUsize, Ordering::Relaxed};
 
+use lab_harness::Approach;
 use lab_harness::cluster::{Dimension, Lab};
 use lab_harness::random::wide::{self, Trial::Episodes, dimensions};
-use lab_harness::{Approach, TestRun};
-use lab_tests::{Breach, Submission, TESTS, Test, Verdict};
+use lab_harness::rules::Breach;
+use lab_record::Outcome as Verdict;
+use lab_runner::TestRun;
+use lab_tests::{Submission, TESTS, Test};
 use labrt_host::{RunConfig, now};
 
 use crate::common::run_test;

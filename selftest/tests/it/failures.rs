@@ -6,8 +6,11 @@ use crate::broken::{
     SleepsUnderTheMainLock, StartsForEver, TakesLocksInBothOrders, VotesForAll, submission,
 };
 use crate::common::run_test;
-use lab_harness::{Approach, TestRun};
-use lab_tests::{Breach, TESTS, Test, Verdict};
+use lab_harness::Approach;
+use lab_harness::rules::Breach;
+use lab_record::Outcome as Verdict;
+use lab_runner::TestRun;
+use lab_tests::{TESTS, Test};
 use labrt_host::RunConfig;
 
 #[track_caller]

@@ -5,7 +5,7 @@ use std::fs;
 use std::path::Path;
 
 use lab_record::{LETTERS, Letter};
-use lab_tests::RULES;
+use lab_rules::RULES;
 
 /// The text of the student guide and of every page `docs/lab*.md`.
 pub(crate) fn guide() -> String {

@@ -6,8 +6,10 @@ use crate::broken_kv::{
     Bug, Clerk, NoRaft, Nothing, Repeats, SeparateMaps, Server, Slow, Stale, submission,
 };
 use crate::common::run_test;
-use lab_harness::TestRun;
-use lab_tests::{Breach, Submission, TESTS, Verdict};
+use lab_harness::rules::Breach;
+use lab_record::Outcome as Verdict;
+use lab_runner::TestRun;
+use lab_tests::{Submission, TESTS};
 use labapi::KvClerk;
 use labrpc::ClientEnd;
 use labrt_host::RunConfig;

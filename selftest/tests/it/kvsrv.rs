@@ -4,8 +4,10 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use kvsrv::{KvClient, PutArgs, PutReply};
-use lab_harness::TestRun;
-use lab_tests::{Breach, CountingAllocator, Submission, TESTS, Test, Verdict};
+use lab_harness::rules::Breach;
+use lab_record::Outcome as Verdict;
+use lab_runner::TestRun;
+use lab_tests::{CountingAllocator, Submission, TESTS, Test};
 use labapi::{NamedLock, PutOutcome, Versioned, VersionedClerk, VersionedServer, VersionedStore};
 use labrpc::{ClientEnd, Service};
 use labrt_host::RunConfig;

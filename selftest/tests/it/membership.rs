@@ -4,8 +4,9 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use lab_extensions::TESTS;
-use lab_harness::TestRun;
-use lab_tests::{Breach, Submission, Test};
+use lab_harness::rules::Breach;
+use lab_runner::TestRun;
+use lab_tests::{Submission, Test};
 use labapi::extensions::{Declined, Voters};
 use labapi::{ApplyMsg, NotLeader, Persister, Raft, Started, State};
 use labrpc::{ClientEnd, Service};

@@ -1,10 +1,12 @@
 //! A failure without observable harm counts as minor, and must not hide harm later in the run.
 
+use lab_harness::Approach;
 use lab_harness::cluster::{Lab, Net, ScriptedPeers};
 use lab_harness::messages::EntryId;
-use lab_harness::{Approach, TestRun};
-use lab_record::MinorKind;
-use lab_tests::{Breach, Submission, Test, Verdict, Violation};
+use lab_harness::rules::{Breach, Violation};
+use lab_record::{MinorKind, Outcome as Verdict};
+use lab_runner::TestRun;
+use lab_tests::{Submission, Test};
 use labrt_host::{LockWatch, RunConfig};
 
 use crate::broken::{BreaksAnAssertion, Lags, VotesForAll, submission};

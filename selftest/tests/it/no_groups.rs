@@ -4,9 +4,11 @@
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU32, Ordering::Relaxed};
 
+use lab_harness::Approach;
 use lab_harness::random::wide::{self, Trial};
-use lab_harness::{Approach, TestRun};
-use lab_tests::{Submission, TESTS, Test, Verdict};
+use lab_record::Outcome as Verdict;
+use lab_runner::TestRun;
+use lab_tests::{Submission, TESTS, Test};
 use labapi::{Controller, Directory, SHARD_COUNT, ShardKvClerk, shard_of};
 use labrt_host::RunConfig;
 

@@ -1,8 +1,11 @@
 //! The failure of a randomized test is shrunk, and can be repeated.
 
+use lab_harness::Approach;
 use lab_harness::cluster::Lab;
-use lab_harness::{Approach, TestRun};
-use lab_tests::{Breach, Submission, Test, Verdict};
+use lab_harness::rules::Breach;
+use lab_record::Outcome as Verdict;
+use lab_runner::TestRun;
+use lab_tests::{Submission, Test};
 use labrt_host::RunConfig;
 
 use crate::common::run_test;

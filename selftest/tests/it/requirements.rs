@@ -3,7 +3,9 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use lab_tests::{Breach, RULES, TESTS};
+use lab_harness::rules::Breach;
+use lab_rules::RULES;
+use lab_tests::TESTS;
 
 use crate::guide::guide;
 

@@ -2,8 +2,9 @@
 
 use std::sync::Arc;
 
-use lab_harness::TestRun;
-use lab_tests::{Submission, TESTS, Test, Verdict};
+use lab_record::Outcome as Verdict;
+use lab_runner::TestRun;
+use lab_tests::{Submission, TESTS, Test};
 use labapi::{Config, Controller, CtrlerClerk, Directory, GroupId, Groups, ShardKvClerk};
 use labrpc::ClientEnd;
 use labrt_host::RunConfig;

@@ -1,9 +1,11 @@
 //! Which violations fail which tests, and that a pass requires the test's precondition.
 
+use lab_harness::Approach;
 use lab_harness::cluster::{KvSetup, Lab, Net};
-use lab_harness::rules::check_at_most;
-use lab_harness::{Approach, TestRun};
-use lab_tests::{Breach, Submission, TESTS, Test, Verdict};
+use lab_harness::rules::{Breach, check_at_most};
+use lab_record::Outcome as Verdict;
+use lab_runner::TestRun;
+use lab_tests::{Submission, TESTS, Test};
 use labrt_host::RunConfig;
 
 use crate::broken::{VotesForAll, submission};

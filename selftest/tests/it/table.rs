@@ -2,7 +2,8 @@
 
 use std::collections::BTreeSet;
 
-use lab_tests::{RULES, TESTS};
+use lab_rules::RULES;
+use lab_tests::TESTS;
 
 #[test]
 fn there_are_the_51_classic_tests() {
@@ -58,7 +59,7 @@ fn every_test_has_a_title_and_known_rules() {
         assert!(!test.title.is_empty(), "{} has no title", test.name);
         assert!(!test.rules.is_empty(), "{} has no rule", test.name);
         for id in test.rules {
-            assert!(lab_tests::rule(id).is_some(), "{} names {id}, which is no rule", test.name);
+            assert!(lab_rules::rule(id).is_some(), "{} names {id}, which is no rule", test.name);
         }
     }
 }

@@ -3,10 +3,11 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use lab_harness::Approach;
 use lab_harness::cluster::{Lab, Net};
-use lab_harness::rules::check_at_most;
-use lab_harness::{Approach, Runner, Settings};
-use lab_tests::{Breach, Submission, Test};
+use lab_harness::rules::{Breach, check_at_most};
+use lab_runner::{Runner, Settings};
+use lab_tests::{Submission, Test};
 use labapi::{ApplyMsg, NotLeader, Persister, Started};
 use labrpc::ClientEnd;
 use labrt::channel::{Sender, bounded};

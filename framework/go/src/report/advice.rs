@@ -39,7 +39,7 @@ pub(super) fn in_go(hint: &Hint) -> &str {
 #[cfg(test)]
 mod tests {
     use lab_record::Letter;
-    use lab_tests::{Breach, RULES};
+    use lab_rules::{Breach, RULES};
 
     use super::*;
     use crate::build::Package;

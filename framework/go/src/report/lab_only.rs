@@ -4,9 +4,9 @@
 //! that it can explain: extreme parameters excuse a timeout, for example, but no lost write.
 
 use lab_harness::random::wide::dimensions;
-use lab_harness::rules::LabOnly;
+use lab_harness::rules::{Breach, LabOnly};
 use lab_record::{Failure, FailureKind, MinorKind, Outcome, Parameter};
-use lab_tests::{Breach, Test};
+use lab_tests::Test;
 
 /// The requirement that `failure` misses, if MIT's course does not have it.
 pub(super) fn lab_only(test: &Test, failure: &Failure) -> Option<LabOnly> {

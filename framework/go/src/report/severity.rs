@@ -1,8 +1,9 @@
 //! Ranks failures by how much they matter to a user who has followed MIT's instructions, not this
 //! lab's.
 
+use lab_harness::rules::Breach;
 use lab_record::{Failure, Outcome};
-use lab_tests::{Breach, Test};
+use lab_tests::Test;
 
 use super::lab_only::lab_only;
 use crate::error::{FAILED, FRAMEWORK_ERROR, INCONCLUSIVE, PASSED};

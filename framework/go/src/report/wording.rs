@@ -174,7 +174,7 @@ mod tests {
     #[test]
     fn no_rule_of_labs_1_to_4_has_a_name_of_rust() {
         let is_tested = |id| lab_record::Letter::of(id).is_some_and(|it| it.lab <= 4);
-        for rule in lab_tests::RULES.iter().filter(|rule| is_tested(rule.id)) {
+        for rule in lab_rules::RULES.iter().filter(|rule| is_tested(rule.id)) {
             let text = in_package(Package::Raft, rule.text);
             let rust = ["_", "::", "thread", "`start`"].into_iter().find(|it| text.contains(it));
             assert_eq!(rust, None, "{}: {text}", rule.id);

@@ -103,7 +103,7 @@ fn no_module_of_the_grader_uses_itself_through_others() {
 #[test]
 fn no_module_of_the_battery_uses_itself_through_others() {
     // Check each crate alone, because cargo already forbids cycles between crates.
-    assert_no_circle("../harness/src", ["penalty", "test"]);
+    assert_no_circle("../harness/runner/src", ["penalty", "test"]);
     assert_no_circle("../harness/trace/src", ["recording::recorder", "state"]);
     assert_no_circle("../harness/drawing/src", ["calls", "events"]);
     assert_no_circle("../harness/diagnosis/src", ["guesses", "evidence"]);

@@ -1,6 +1,6 @@
 //! Linearizability by its definition: tries every order of every choice of operations.
 
-use lab_tests::linearizability::{Action, KvInput, Operation};
+use lab_history::{Action, KvInput, Operation};
 
 /// One copy of the service. It has all keys, so that the tests also check that the checker may treat
 /// each key alone.

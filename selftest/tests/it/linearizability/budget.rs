@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use lab_tests::linearizability::{Action, Budget, Conclusion, KvInput, Operation, check};
+use lab_history::{Action, Budget, Conclusion, KvInput, Operation, check};
 use labrt_host::{Limits, RunConfig};
 
 /// Concurrent puts, then a get of a value that no client wrote. Each put writes a prefix of that

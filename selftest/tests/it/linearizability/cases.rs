@@ -3,7 +3,7 @@
 
 use std::time::Duration;
 
-use lab_tests::linearizability::{Budget, Conclusion, KvInput, Operation, check};
+use lab_history::{Budget, Conclusion, KvInput, Operation, check};
 
 /// Builds a history. Each tuple has the client, the times of call and return in milliseconds, the
 /// input, and the result of a get.

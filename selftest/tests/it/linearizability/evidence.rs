@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use lab_tests::linearizability::{Budget, Conclusion, Evidence, KvInput, Operation, check};
+use lab_history::{Budget, Conclusion, Evidence, KvInput, Operation, check};
 
 fn evidence(history: &[Operation]) -> Evidence {
     match check(history, Budget::default()).0 {

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-use lab_tests::linearizability::{Budget, Conclusion, KvInput, Operation, check};
+use lab_history::{Budget, Conclusion, KvInput, Operation, check};
 
 /// One line: the client, the kind of event, the operation, and the rest of the line.
 type Line<'t> = (usize, &'t str, &'t str, &'t str);

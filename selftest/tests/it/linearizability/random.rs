@@ -3,8 +3,8 @@
 use std::cell::Cell;
 use std::time::Duration;
 
+use lab_history::{Budget, Conclusion, Evidence, KvInput, Operation, check};
 use lab_picture::{Fit, micros};
-use lab_tests::linearizability::{Budget, Conclusion, Evidence, KvInput, Operation, check};
 
 use proptest::collection::vec;
 use proptest::prelude::*;

@@ -5,7 +5,8 @@ mod service;
 mod traffic;
 
 use lab_harness::cluster::Lab;
-use lab_tests::{Submission, Test, Verdict};
+use lab_record::Outcome as Verdict;
+use lab_tests::{Submission, Test};
 use labrt::time::Duration;
 use labrt_host::{LockWatch, RunConfig};
 

@@ -1,7 +1,8 @@
 //! A whole term. The instructor gives out the parts one after another, and Ann hands in a correct
 //! solution at each deadline. The term ends with one gradebook, and with her service as a real cluster.
 
-use lab_tests::{StudentCrate, TESTS};
+use lab_harness::StudentCrate;
+use lab_tests::TESTS;
 
 use super::cluster;
 use crate::act::Act;

@@ -3,9 +3,10 @@
 
 use std::sync::Arc;
 
-use lab_harness::{Battery, Runner, Settings};
+use lab_harness::rules::Breach;
 use lab_record::{Finding, Minor, MinorKind, Outcome};
-use lab_tests::{Breach, Submission, TESTS};
+use lab_runner::{Battery, Runner, Settings};
+use lab_tests::{Submission, TESTS};
 use labapi::{ApplyMsg, NotLeader, Persister, Raft, Started, State};
 use labrpc::{ClientEnd, Service};
 use labrt::channel::Sender;

@@ -9,17 +9,7 @@ use labrt_host::RunConfig;
 
 /// One test of a battery.
 ///
-/// ```
-/// use lab_harness::Test;
-/// use lab_harness::cluster::{Lab, Net};
-///
-/// fn agrees(lab: &Lab) {
-///     lab.cluster(3, Net::Reliable).agree(3);
-/// }
-///
-/// const TEST: Test = Test::new("2H::agrees", "three servers agree", &["C2"], agrees);
-/// assert_eq!(TEST.part, "2H");
-/// ```
+/// [`Test::new`] makes one, and the other methods change it.
 #[derive(Clone, Copy)]
 pub struct Test {
     /// Its name: the part, `::`, and the scenario.

@@ -8,7 +8,7 @@ use crate::test::Battery;
 
 /// Turns a warning into a note. The note is the same in every run, so that a report can show it
 /// once.
-pub(super) fn from_violation(warning: &Violation, battery: Battery<'_>) -> Note {
+pub(crate) fn from_violation(warning: &Violation, battery: Battery<'_>) -> Note {
     Note::Warning {
         violation: Some(warning.breach.name().to_owned()),
         symptom: warning.breach.symptom.to_owned(),
@@ -18,7 +18,7 @@ pub(super) fn from_violation(warning: &Violation, battery: Battery<'_>) -> Note 
     }
 }
 
-pub(super) fn from_runtime(finding: &Finding) -> Note {
+pub(crate) fn from_runtime(finding: &Finding) -> Note {
     let Finding { kind, thread, machine, at, count, .. } = finding;
     let rule = match kind {
         FindingKind::WaitUnderLock { .. } => Some("L4"),

@@ -11,8 +11,8 @@ use lab_record::{
 use lab_rules::{Breach, Severity, Violation, VoterHistory, rule, seconds};
 use labrt_host::{Failure, FailureKind, Finding};
 
-use super::notes;
-use super::own_panics::place_of_panic;
+use crate::notes;
+use crate::own_panics::place_of_panic;
 use crate::test::Test;
 
 const OWN_PANIC: &str =
@@ -43,8 +43,8 @@ impl Replay {
     }
 }
 
-pub(super) struct Report<'a> {
-    pub(super) diagnosis: Diagnosis,
+pub(crate) struct Report<'a> {
+    pub(crate) diagnosis: Diagnosis,
     pub(crate) test: &'a Test,
     pub(crate) is_control: bool,
     pub(crate) verdict: Verdict,
@@ -56,7 +56,7 @@ pub(super) struct Report<'a> {
 }
 
 impl Report<'_> {
-    pub(super) fn failure(&self) -> lab_record::Failure {
+    pub(crate) fn failure(&self) -> lab_record::Failure {
         let Self { test, failure, findings, .. } = self;
         let mut facts = facts(failure, findings);
         facts.extend(findings.setup.description.iter().map(|it| Fact::new(FactKind::Setting, it)));

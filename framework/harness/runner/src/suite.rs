@@ -9,15 +9,15 @@ use lab_record::Note;
 use libtest_mimic::{Arguments, ColorSetting, Failed, Trial};
 use parking_lot::Mutex;
 
-use super::args::Args;
-use super::closing_line::Legend;
-use super::failure::Replay;
-use super::process::{TestResult, run_in_child};
-use super::summary::{missing_code, summary};
+use crate::args::Args;
+use crate::closing_line::Legend;
+use crate::failure::Replay;
+use crate::process::{TestResult, run_in_child};
+use crate::summary::{missing_code, summary};
 use crate::test::{Battery, Test};
 
 /// Runs each selected test in a process of its own, and returns whether all passed.
-pub(super) fn run_all(
+pub(crate) fn run_all(
     battery: Battery<'_>,
     args: &Args,
     submission: Submission,

@@ -10,15 +10,15 @@ use lab_picture::Picture;
 use lab_trace::{Purpose, Recorder, Selection, Trace};
 use labrt_host::Clock;
 
-use super::test_run::TestRun;
-use super::trial::Runner;
+use crate::test_run::TestRun;
+use crate::trial::Runner;
 
 /// A longer run gets no trail: the replays could triple its time, and exceed the limit of its
 /// process.
 const STEPS_MAX: u64 = 10_000_000;
 /// A longer run is replayed without the servers' state: even the list of its critical sections
 /// could need 100 MB.
-pub(super) const STEPS_WITH_STATE_MAX: u64 = 3_000_000;
+pub(crate) const STEPS_WITH_STATE_MAX: u64 = 3_000_000;
 
 /// Ends a recorder even after a panic, so that it stops capturing the output of this process.
 struct EndOnDrop<'a>(&'a Recorder);
@@ -31,7 +31,7 @@ impl Drop for EndOnDrop<'_> {
 
 impl Runner<'_> {
     /// Repeats a failed trial with a recorder, which gives its failure a trail and better guesses.
-    pub(super) fn with_evidence(&self, failed: TestRun) -> TestRun {
+    pub(crate) fn with_evidence(&self, failed: TestRun) -> TestRun {
         let is_repeatable = self.config.clock == Clock::Virtual && failed.steps <= STEPS_MAX;
         if !failed.verdict().is_failure() || !is_repeatable || self.settings.is_control {
             return failed;
@@ -47,7 +47,7 @@ impl Runner<'_> {
 
     /// Repeats the trial that decided the verdict of `run`. For a failure, it also records the
     /// servers' state.
-    pub(super) fn replay(&self, run: &TestRun, purpose: Purpose) -> (TestRun, Picture) {
+    pub(crate) fn replay(&self, run: &TestRun, purpose: Purpose) -> (TestRun, Picture) {
         let without_state = |gap: Option<&str>| {
             let (mut again, picture) = self.record_trial(run.trial.clone(), Recorder::new(purpose));
             if let (Some(failure), Some(gap)) = (again.failure_mut(), gap) {
@@ -91,7 +91,7 @@ impl Runner<'_> {
     }
 
     /// Runs one trial with a recorder. Its trail and its picture come from the same trace.
-    pub(super) fn record_trial(&self, trial: Trial, recorder: Recorder) -> (TestRun, Picture) {
+    pub(crate) fn record_trial(&self, trial: Trial, recorder: Recorder) -> (TestRun, Picture) {
         let _end = EndOnDrop(&recorder);
         let passing = trial.without_needed_dimension();
         let execution = self.execute(trial, Some(Arc::new(recorder.clone())));
@@ -105,7 +105,7 @@ impl Runner<'_> {
     }
 
     /// Runs one trial only for its trace.
-    pub(super) fn trace_of(&self, trial: Trial, purpose: Purpose) -> Trace {
+    pub(crate) fn trace_of(&self, trial: Trial, purpose: Purpose) -> Trace {
         let recorder = Recorder::new(purpose);
         self.execute(trial, Some(Arc::new(recorder.clone())));
         recorder.end()
@@ -115,14 +115,14 @@ impl Runner<'_> {
 impl TestRun {
     /// Whether this is the same run as `first`. It also compares the violations, because a recorder
     /// allocates memory, which could change a size that the test measures.
-    pub(super) fn repeats(&self, first: &Self) -> bool {
+    pub(crate) fn repeats(&self, first: &Self) -> bool {
         self.event_hash == first.event_hash
             && self.fails_like(first)
             && self.findings.violation == first.findings.violation
     }
 
     /// The same run with the report of its `replay`.
-    pub(super) fn explained_by(mut self, replay: Self) -> Self {
+    pub(crate) fn explained_by(mut self, replay: Self) -> Self {
         if let (Some(failure), Some(explained)) = (self.failure_mut(), replay.failure()) {
             failure.clone_from(explained);
         }

@@ -4,9 +4,9 @@
 
 use lab_cluster::{Choice, Dimension, Threshold};
 
-use super::test_run::TestRun;
-use super::trial::Runner;
-use crate::Verdict;
+use crate::test_run::TestRun;
+use crate::trial::Runner;
+use lab_record::Outcome as Verdict;
 
 /// The bisection ends when the two values differ by one part in this many.
 const PRECISION: u64 = 64;
@@ -14,7 +14,7 @@ const PRECISION: u64 = 64;
 impl Runner<'_> {
     /// Finds the threshold of the parameter `name`, within `steps_left` scheduler steps. The trial
     /// `failed` at this `level`, and passes with the ordinary value.
-    pub(super) fn threshold(
+    pub(crate) fn threshold(
         &self,
         failed: &TestRun,
         name: &str,

@@ -6,9 +6,9 @@
 use lab_cluster::{Choice, Omission, Trial};
 use labrt_host::Clock;
 
-use super::test_run::TestRun;
-use super::trial::Runner;
-use crate::Verdict;
+use crate::test_run::TestRun;
+use crate::trial::Runner;
+use lab_record::Outcome as Verdict;
 
 /// The limits of the search. They count trials and scheduler steps, not seconds, so that a seed
 /// always leads to the same result. The reference solution takes several million steps per second.
@@ -16,7 +16,7 @@ const TRIALS_MAX: u32 = 200;
 const STEPS_MAX: u64 = 4_000_000;
 
 impl Runner<'_> {
-    pub(super) fn shrink(&self, failed: TestRun) -> TestRun {
+    pub(crate) fn shrink(&self, failed: TestRun) -> TestRun {
         if failed.verdict() != Verdict::Fail
             || self.config.clock != Clock::Virtual
             || self.settings.is_control

@@ -7,11 +7,11 @@ use std::process::Command;
 
 use serde::Deserialize;
 
-pub(super) struct Folders {
+pub(crate) struct Folders {
     /// The workspace root. Source paths in messages are relative to it.
-    pub(super) workspace: PathBuf,
+    pub(crate) workspace: PathBuf,
     /// The folder with one HTML page per test, which shows the test's last failure.
-    pub(super) pictures: PathBuf,
+    pub(crate) pictures: PathBuf,
 }
 
 #[derive(Deserialize)]
@@ -21,7 +21,7 @@ struct Metadata {
 }
 
 impl Folders {
-    pub(super) fn find() -> Self {
+    pub(crate) fn find() -> Self {
         let (workspace, target) = match ask_cargo() {
             Some(metadata) => (metadata.workspace_root, metadata.target_directory),
             None => (own_workspace(), cache_around_binary()),
@@ -35,7 +35,9 @@ impl Folders {
 pub fn own_workspace() -> PathBuf {
     let started_in = env::var_os("CARGO_MANIFEST_DIR").map(|it| Path::new(&it).join(".."));
     let is_lab = |root: &PathBuf| root.join("tests/grading.toml").is_file();
-    started_in.filter(is_lab).unwrap_or_else(|| Path::new(env!("CARGO_MANIFEST_DIR")).join("../.."))
+    started_in
+        .filter(is_lab)
+        .unwrap_or_else(|| Path::new(env!("CARGO_MANIFEST_DIR")).join("../../.."))
 }
 
 /// Runs `cargo metadata`. Returns `None` unless `cargo test` started this process.
@@ -55,7 +57,7 @@ fn cache_around_binary() -> PathBuf {
 }
 
 /// Reads a source file, given its path from the workspace root.
-pub(super) fn read_source(file: &str) -> Option<String> {
+pub(crate) fn read_source(file: &str) -> Option<String> {
     // An adapter's workspace is not the lab's, and cargo starts its tests in the package's folder.
     let package = env::var_os("CARGO_MANIFEST_DIR").map(PathBuf::from).unwrap_or_default();
     let roots = package.ancestors().map(Path::to_owned).chain([own_workspace()]);

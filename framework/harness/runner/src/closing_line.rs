@@ -5,7 +5,7 @@ use lab_record::Figures;
 
 const MARK: &str = "  ... Passed --";
 
-pub(super) fn closing_line(findings: &Findings) -> String {
+pub(crate) fn closing_line(findings: &Findings) -> String {
     let Figures { time, peer_count, rpc_count, byte_count, command_count } = findings.figures;
     let head = format!("{MARK}  {:4.1}  {peer_count}", time.as_secs_f64());
     if findings.setup.has_clients {
@@ -17,13 +17,13 @@ pub(super) fn closing_line(findings: &Findings) -> String {
 
 /// Prints an explanation of the numbers, once for each form of the closing line.
 #[derive(Default)]
-pub(super) struct Legend {
+pub(crate) struct Legend {
     printed: Vec<&'static str>,
 }
 
 impl Legend {
     /// Prints the legend for the closing line in `text`, if it is new.
-    pub(super) fn print_for(&mut self, text: &str) {
+    pub(crate) fn print_for(&mut self, text: &str) {
         let Some((_, numbers)) = text.rsplit_once(MARK) else { return };
         let names = match numbers.split_whitespace().count() {
             4 => "four numbers are seconds, servers, RPCs and client operations",

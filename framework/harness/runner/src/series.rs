@@ -12,12 +12,12 @@ use labrt_host::Clock;
 use rand::rngs::ChaCha8Rng;
 use rand::{RngExt, SeedableRng};
 
-use super::test_run::{RunResult, TestRun};
-use super::trial::Runner;
-use crate::Verdict;
+use crate::test_run::{RunResult, TestRun};
+use crate::trial::Runner;
+use lab_record::Outcome as Verdict;
 
 /// Drawn seeds are small, because people copy them.
-pub(super) const SEED_LIMIT: u64 = 1_000_000_000;
+pub(crate) const SEED_LIMIT: u64 = 1_000_000_000;
 
 impl Runner<'_> {
     /// Runs the test in this process.

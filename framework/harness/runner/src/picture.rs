@@ -10,17 +10,17 @@ use lab_rules::Breach;
 use lab_trace::{Purpose, Recorder};
 use labrt_host::Clock;
 
-use super::folders::Folders;
-use super::repetition;
-use super::test_run::TestRun;
-use super::trial::Runner;
+use crate::folders::Folders;
+use crate::repetition;
+use crate::test_run::TestRun;
+use crate::trial::Runner;
 
 /// If a trace has more events, the battery looks for a shorter one with the same failure.
 const READABLE: usize = 400;
 
 /// Writes the picture, unless the run has more than `steps_max` steps. Returns its path, or the
 /// reason why there is none.
-pub(super) fn write(runner: &Runner<'_>, failed: &TestRun, steps_max: u64) -> String {
+pub(crate) fn write(runner: &Runner<'_>, failed: &TestRun, steps_max: u64) -> String {
     if runner.config.clock == Clock::Real {
         return "none: a run under the real clock cannot be repeated".to_owned();
     }

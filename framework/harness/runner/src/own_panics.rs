@@ -4,7 +4,7 @@ use lab_record::places::is_of_battery;
 use labrt_host::{Failure, FailureKind};
 
 /// The location of a panic, as `file:line:column`. `None` for any other failure.
-pub(super) fn place_of_panic(failure: &Failure) -> Option<String> {
+pub(crate) fn place_of_panic(failure: &Failure) -> Option<String> {
     // The runtime adds the last line, so a submission's text cannot forge it.
     let place = failure.message.lines().last()?.strip_prefix("at ")?;
     (failure.kind == FailureKind::Panic).then(|| place.replace('\\', "/"))
@@ -12,7 +12,7 @@ pub(super) fn place_of_panic(failure: &Failure) -> Option<String> {
 
 /// Whether the harness or a scenario of the battery has panicked. An instructor's test is neither: it
 /// may fail a submission with an assertion.
-pub(super) fn is_own_panic(failure: &Failure) -> bool {
+pub(crate) fn is_own_panic(failure: &Failure) -> bool {
     let Some(place) = place_of_panic(failure) else { return false };
     // A submission's `make` with `#[track_caller]` would report its panics at the call in this
     // file.

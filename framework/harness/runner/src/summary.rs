@@ -3,12 +3,12 @@
 use colored::Colorize;
 use lab_record::{Cause, Consequence, DEFAULT_MINOR_CAP, Failure, causes, counted, shared_caps};
 
-use super::process::TestResult;
+use crate::process::TestResult;
 use crate::test::{Battery, Test};
 
 /// Formats each cause except missing code: the tests and points that it costs, and the output of
 /// one example.
-pub(super) fn summary(results: &[(&Test, &TestResult)], battery: Battery<'_>) -> String {
+pub(crate) fn summary(results: &[(&Test, &TestResult)], battery: Battery<'_>) -> String {
     let (failures, printed): (Vec<&Failure>, Vec<&str>) = results
         .iter()
         .filter_map(|(_, it)| Some((it.finding.failure.as_ref()?, it.printed.trim_end())))
@@ -35,7 +35,7 @@ pub(super) fn summary(results: &[(&Test, &TestResult)], battery: Battery<'_>) ->
 
 /// Formats the last lines if tests have reached code that is not written yet. They name the first
 /// such place.
-pub(super) fn missing_code(results: &[(&Test, &TestResult)]) -> String {
+pub(crate) fn missing_code(results: &[(&Test, &TestResult)]) -> String {
     let failures = results.iter().filter_map(|(_, it)| it.finding.failure.as_ref());
     let unwritten = Vec::from_iter(failures.filter(|it| it.is_unwritten()));
     let mut text = String::new();

@@ -13,39 +13,39 @@ const HELP: &str = include_str!("help.txt");
 
 #[derive(Debug, Parser)]
 #[command(name = "battery", override_help = HELP, args_override_self = true)]
-pub(super) struct Args {
+pub(crate) struct Args {
     #[command(flatten)]
-    pub(super) libtest: Arguments,
+    pub(crate) libtest: Arguments,
     /// The filters after the first one.
     more_filters: Vec<String>,
     #[arg(long)]
     clock: Option<Clock>,
     #[arg(long)]
-    pub(super) seed: Option<u64>,
+    pub(crate) seed: Option<u64>,
     #[arg(long)]
-    pub(super) trials: Option<NonZeroU32>,
+    pub(crate) trials: Option<NonZeroU32>,
     #[arg(long)]
-    pub(super) in_process: bool,
+    pub(crate) in_process: bool,
     /// The battery gives this to its child processes. They then also print their results as data.
     #[arg(long)]
-    pub(super) as_child: bool,
+    pub(crate) as_child: bool,
     /// The battery gives this to a child process if a `Debug` has ended the first one.
     #[arg(long)]
-    pub(super) without_state: bool,
+    pub(crate) without_state: bool,
     /// Rust's own harness knows this spelling of `--nocapture`, too.
     #[arg(long)]
     no_capture: bool,
 }
 
 /// Why no test is run.
-pub(super) enum NotRun {
+pub(crate) enum NotRun {
     Help,
     UsageError(String),
 }
 
 impl Args {
     /// Parses the arguments of this process. A flag overrides its environment variable.
-    pub(super) fn of_process() -> Result<Self, NotRun> {
+    pub(crate) fn of_process() -> Result<Self, NotRun> {
         let mut args = Self::of(std::env::args_os().skip(1))?;
         let libtest = &mut args.libtest;
         args.clock = or_variable(args.clock, "LAB_CLOCK", "")?;
@@ -76,27 +76,27 @@ impl Args {
         }
     }
 
-    pub(super) fn help() -> &'static str {
+    pub(crate) fn help() -> &'static str {
         HELP
     }
 
-    pub(super) fn clock(&self) -> Clock {
+    pub(crate) fn clock(&self) -> Clock {
         self.clock.unwrap_or_default()
     }
 
     /// Whether the output is for people, with a line for each test.
-    pub(super) fn is_pretty(&self) -> bool {
+    pub(crate) fn is_pretty(&self) -> bool {
         !self.libtest.quiet && self.libtest.format.is_none_or(|it| it == FormatSetting::Pretty)
     }
 
     /// Whether to list or run a selected test: `--ignored` keeps only the ignored ones. A test is
     /// ignored if the submission lacks its lab.
-    pub(super) fn wants(&self, is_ignored: bool) -> bool {
+    pub(crate) fn wants(&self, is_ignored: bool) -> bool {
         is_ignored || !self.libtest.ignored
     }
 
     /// Whether the test with this name is selected. The battery has no benchmarks.
-    pub(super) fn selects(&self, name: &str) -> bool {
+    pub(crate) fn selects(&self, name: &str) -> bool {
         let Arguments { filter, skip, exact, bench, .. } = &self.libtest;
         let is_match = |filter: &str| if *exact { name == filter } else { name.contains(filter) };
         let matches = |filter: &String| is_match(filter) || is_match(&with_capital_part(filter));

@@ -6,13 +6,13 @@ use lab_record::{FailureKind, MinorKind, Note};
 use lab_rules::Violation;
 use labrt_host::Clock;
 
-use super::failure::Replay;
-use super::notes;
-use super::test_run::TestRun;
-use super::trial::Runner;
+use crate::failure::Replay;
+use crate::notes;
+use crate::test_run::TestRun;
+use crate::trial::Runner;
 
 impl TestRun {
-    pub(super) fn is_scripted_failure(&self) -> bool {
+    pub(crate) fn is_scripted_failure(&self) -> bool {
         self.minor().is_some_and(|minor| minor.kind == MinorKind::Scripted)
     }
 }
@@ -20,7 +20,7 @@ impl TestRun {
 impl Runner<'_> {
     /// Checks whether a wait under a lock has masked harm. The runtime ends a trial at such a wait,
     /// so the trial runs again without that check.
-    pub(super) fn with_harm_behind_locks(&self, run: TestRun) -> TestRun {
+    pub(crate) fn with_harm_behind_locks(&self, run: TestRun) -> TestRun {
         let kind = run.failure().and_then(|failure| failure.kind.as_ref());
         if kind != Some(&FailureKind::WaitUnderLock) || !run.is_minor() {
             return run;
@@ -31,7 +31,7 @@ impl Runner<'_> {
 
     /// Makes a failure minor if a follower only lags until the next command. Such a follower misses
     /// a limit of this lab, but does no harm.
-    pub(super) fn with_lag_as_limit(&self, mut run: TestRun) -> TestRun {
+    pub(crate) fn with_lag_as_limit(&self, mut run: TestRun) -> TestRun {
         if !run.findings.may_be_lag
             || !self.test.has_minor_failures()
             || self.config.clock != Clock::Virtual
@@ -49,7 +49,7 @@ impl Runner<'_> {
     }
 
     /// The result of a run without harm. It shows the `first` minor failure, and warns of the `later` ones.
-    pub(super) fn join_minor_failures(&self, first: TestRun, later: &[TestRun]) -> TestRun {
+    pub(crate) fn join_minor_failures(&self, first: TestRun, later: &[TestRun]) -> TestRun {
         let all = || [&first].into_iter().chain(later);
         let violations =
             all().flat_map(|run| run.findings.violation.iter().chain(&run.findings.warnings));

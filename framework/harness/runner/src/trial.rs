@@ -13,12 +13,12 @@ use lab_rules::Breach;
 use lab_trace::{Prints, Trace};
 use labrt_host::{Failure, FailureKind, LockWatch, Outcome, RunConfig, run};
 
-use super::failure::{Replay, Report};
-use super::notes;
-use super::own_panics::is_own_panic;
-use super::test_run::{RunResult, TestRun};
+use crate::failure::{Replay, Report};
 use crate::logging;
+use crate::notes;
+use crate::own_panics::is_own_panic;
 use crate::test::{Battery, Test};
+use crate::test_run::{RunResult, TestRun};
 
 /// A test of a submission, ready to run.
 #[derive(Clone, Copy)]
@@ -52,9 +52,9 @@ pub struct Settings {
 }
 
 /// A trial that is over, and has no verdict yet.
-pub(super) struct Execution {
+pub(crate) struct Execution {
     trial: Trial,
-    pub(super) outcome: Outcome<()>,
+    pub(crate) outcome: Outcome<()>,
     findings: Findings,
     overload: Option<Overload>,
 }
@@ -62,13 +62,13 @@ pub(super) struct Execution {
 impl Runner<'_> {
     /// Runs an additional trial, for example to shrink a failure. Its output is discarded, because
     /// it would bury that of the real failure.
-    pub(super) fn run_extra_trial(&self, trial: Trial) -> TestRun {
+    pub(crate) fn run_extra_trial(&self, trial: Trial) -> TestRun {
         let _caught = Prints::catch();
         self.run_trial(trial, None)
     }
 
     /// Runs one trial, and adds its coverage points to `coverage` if there is one.
-    pub(super) fn run_trial(&self, trial: Trial, coverage: Option<&mut Coverage>) -> TestRun {
+    pub(crate) fn run_trial(&self, trial: Trial, coverage: Option<&mut Coverage>) -> TestRun {
         let Some(coverage) = coverage else { return self.judge(self.execute(trial, None), None) };
         let meter = Arc::new(Meter::default());
         let execution = self.execute(trial, Some(meter.clone()));
@@ -76,7 +76,7 @@ impl Runner<'_> {
         self.judge(execution, None)
     }
 
-    pub(super) fn execute(&self, trial: Trial, observer: Option<Arc<dyn Observer>>) -> Execution {
+    pub(crate) fn execute(&self, trial: Trial, observer: Option<Arc<dyn Observer>>) -> Execution {
         logging::install();
         let test = *self.test;
         let submission = self.submission.limited_to(self.test.crates);
@@ -130,7 +130,7 @@ impl Runner<'_> {
         Execution { trial, outcome, findings: referee.finish(), overload }
     }
 
-    pub(super) fn judge(&self, execution: Execution, trace: Option<&Trace>) -> TestRun {
+    pub(crate) fn judge(&self, execution: Execution, trace: Option<&Trace>) -> TestRun {
         let Execution { trial, outcome, findings, overload } = execution;
         let warnings = findings.warnings.iter().map(|it| notes::from_violation(it, self.battery));
         let runtime_warnings = outcome.findings.iter().map(notes::from_runtime);
@@ -184,7 +184,7 @@ impl Runner<'_> {
 }
 
 /// The configuration of a run with this clock and seed.
-pub(super) fn config(clock: Clock, seed: u64) -> RunConfig {
+pub(crate) fn config(clock: Clock, seed: u64) -> RunConfig {
     match clock {
         Clock::Virtual => RunConfig::virtual_time(seed),
         Clock::Real => RunConfig::real_time(seed),

@@ -7,11 +7,11 @@ use lab_cluster::Submission;
 use lab_record::{Failure, FailureKind, Finding, Order, Ordered, Outcome};
 use lab_trace::Purpose;
 
-use super::trial::{Runner, Settings, config};
 use crate::test::Battery;
+use crate::trial::{Runner, Settings, config};
 
 /// If this process has an order, runs its test, sends the record, and returns the exit code.
-pub(super) fn answer(battery: Battery<'_>, submission: Submission) -> Option<ExitCode> {
+pub(crate) fn answer(battery: Battery<'_>, submission: Submission) -> Option<ExitCode> {
     let answered = match lab_record::accept() {
         Ok(None) => return None,
         Ok(Some(ordered)) => complete(ordered, battery, submission),

@@ -6,17 +6,17 @@ use std::process::ExitCode;
 use lab_cluster::Submission;
 use lab_record::{Clock, Outcome};
 
-use super::args::{Args, NotRun};
-use super::closing_line::Legend;
-use super::failure::Replay;
-use super::ordered::answer;
-use super::process::{NOT_PASSED, PASSED};
-use super::replay::STEPS_WITH_STATE_MAX;
-use super::series::SEED_LIMIT;
-use super::trial::{Runner, Settings, config};
-use super::{folders, picture, process, suite};
+use crate::args::{Args, NotRun};
+use crate::closing_line::Legend;
+use crate::failure::Replay;
 use crate::logging;
+use crate::ordered::answer;
+use crate::process::{NOT_PASSED, PASSED};
+use crate::replay::STEPS_WITH_STATE_MAX;
+use crate::series::SEED_LIMIT;
 use crate::test::{Battery, Test};
+use crate::trial::{Runner, Settings, config};
+use crate::{folders, picture, process, suite};
 
 /// The exit code for invalid arguments.
 const USAGE: u8 = 2;

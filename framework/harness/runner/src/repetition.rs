@@ -2,10 +2,10 @@
 
 use labrt_host::SeededInputs;
 
-use super::folders;
+use crate::folders;
 
 /// Describes the likely cause of the nondeterminism. Call it after a run in this process.
-pub(super) fn likely_cause() -> String {
+pub(crate) fn likely_cause() -> String {
     let SeededInputs { clocks, hash_maps } = SeededInputs::of_last_run();
     if let Some(found) = lab_bans::unseeded_input(&folders::own_workspace(), clocks, hash_maps) {
         return format!("the likely cause: {found}");

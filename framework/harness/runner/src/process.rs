@@ -13,30 +13,30 @@ use lab_record::{
 use parking_lot::Mutex;
 use serde::{Deserialize, Serialize};
 
-use super::failure::Replay;
-use super::folders::read_source;
-use super::test_run::TestRun;
-use super::trial::Settings;
+use crate::failure::Replay;
+use crate::folders::read_source;
 use crate::test::Test;
+use crate::test_run::TestRun;
+use crate::trial::Settings;
 
 /// A child prints its result on a line that begins with this.
 const RESULT_MARK: &str = "\u{1e}result ";
 
 /// The result of a test in a child process.
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
-pub(super) struct TestResult {
-    pub(super) finding: Finding,
+pub(crate) struct TestResult {
+    pub(crate) finding: Finding,
     /// The last line of a test that passed, with its statistics.
-    pub(super) closing_line: String,
+    pub(crate) closing_line: String,
     /// The output of the process. It ends with the text of the failure, if there is one.
     #[serde(skip)]
-    pub(super) printed: String,
+    pub(crate) printed: String,
 }
 
 /// The exit code if all tests passed.
-pub(super) const PASSED: u8 = 0;
+pub(crate) const PASSED: u8 = 0;
 /// The exit code if a test did not pass and the process has reported it.
-pub(super) const NOT_PASSED: u8 = 101;
+pub(crate) const NOT_PASSED: u8 = 101;
 
 // `lab_record` has a copy of this exit code, because the grader cannot see the runtime's constant.
 const _: () = assert!(STUCK_IN_DEBUG == labrt_host::watch::STUCK_IN_DEBUG);
@@ -46,7 +46,7 @@ const _: () = assert!(STUCK_IN_DEBUG == labrt_host::watch::STUCK_IN_DEBUG);
 const PROCESS_LIMIT: Duration = Duration::from_secs(660);
 
 /// Prints the result of a run for the process that started this one.
-pub(super) fn tell_parent(run: &TestRun, clock: Clock) {
+pub(crate) fn tell_parent(run: &TestRun, clock: Clock) {
     let closing_line = run.text().lines().last().unwrap_or_default().to_owned();
     let result = TestResult { finding: run.finding(clock), closing_line, printed: String::new() };
     let json = serde_json::to_string(&result).expect("strings and numbers are always JSON");
@@ -55,7 +55,7 @@ pub(super) fn tell_parent(run: &TestRun, clock: Clock) {
 
 /// Runs one test in a process of this binary, and waits for it. With `is_shown`, its output is
 /// shown while it runs, and the result does not repeat it.
-pub(super) fn run_in_child(test: &Test, replay: Replay, is_shown: bool) -> TestResult {
+pub(crate) fn run_in_child(test: &Test, replay: Replay, is_shown: bool) -> TestResult {
     attempt(test, replay, is_shown, Settings::default())
 }
 

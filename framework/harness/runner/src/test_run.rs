@@ -9,7 +9,7 @@ use lab_record::{Clock, Failure, Figures, Minor, Note, Outcome as Verdict, Overl
 use lab_rules::Breach;
 use lab_trace::Selection;
 
-use super::closing_line::closing_line;
+use crate::closing_line::closing_line;
 
 /// A test that has run with one seed and clock.
 #[derive(Clone)]
@@ -19,7 +19,7 @@ pub struct TestRun {
     /// The findings of the trial that decided the result.
     pub findings: Findings,
     /// The settings of that trial.
-    pub(super) trial: Trial,
+    pub(crate) trial: Trial,
     /// The warnings and remarks of all trials.
     pub notes: Vec<Note>,
     /// A hash of all steps. The same seed gives the same hash. 0 under the real clock.
@@ -32,7 +32,7 @@ pub struct TestRun {
     pub coverage: Option<Coverage>,
     /// The critical sections whose state a replay should record, if the budget was too small for
     /// all of them.
-    pub(super) state_to_record: Option<Selection>,
+    pub(crate) state_to_record: Option<Selection>,
 }
 
 /// How a run ended.
@@ -64,7 +64,7 @@ impl TestRun {
         }
     }
 
-    pub(super) fn failure_mut(&mut self) -> Option<&mut Failure> {
+    pub(crate) fn failure_mut(&mut self) -> Option<&mut Failure> {
         match &mut self.result {
             RunResult::Passed => None,
             RunResult::Failed(failure)
@@ -107,7 +107,7 @@ impl TestRun {
         self.findings.dimensions.used.iter().map(|(it, level)| (it.name, *level)).collect()
     }
 
-    pub(super) fn minor(&self) -> Option<&Minor> {
+    pub(crate) fn minor(&self) -> Option<&Minor> {
         self.failure()?.minor.as_ref()
     }
 
@@ -117,13 +117,13 @@ impl TestRun {
     }
 
     /// Whether the submission's servers did harm, or missed a limit of a classic test.
-    pub(super) fn shows_harm(&self) -> bool {
+    pub(crate) fn shows_harm(&self) -> bool {
         let has_judged = |it: Breach| it != Breach::NOT_REACHED && !it.is_unreadable();
         self.verdict().is_failure() && !self.is_minor() && self.breach().is_none_or(has_judged)
     }
 
     /// Whether two runs failed in the same way.
-    pub(super) fn fails_like(&self, other: &Self) -> bool {
+    pub(crate) fn fails_like(&self, other: &Self) -> bool {
         discriminant(&self.result) == discriminant(&other.result)
             && self.verdict() == other.verdict()
             && self.rule() == other.rule()
@@ -131,14 +131,14 @@ impl TestRun {
             && self.is_minor() == other.is_minor()
     }
 
-    pub(super) fn add_new_note(&mut self, note: Note) {
+    pub(crate) fn add_new_note(&mut self, note: Note) {
         if self.notes.iter().all(|known| known.gist() != note.gist()) {
             self.notes.push(note);
         }
     }
 
     /// The result in the form that is sent to the grader or the parent process.
-    pub(super) fn finding(&self, clock: Clock) -> lab_record::Finding {
+    pub(crate) fn finding(&self, clock: Clock) -> lab_record::Finding {
         let has_passed = matches!(self.result, RunResult::Passed);
         lab_record::Finding {
             outcome: self.verdict(),
