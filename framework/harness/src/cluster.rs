@@ -7,13 +7,10 @@
 //! [`ScriptedPeers`] tests one server alone, and a [`Wiretap`] records messages.
 
 pub use lab_cluster::{
-    A, Admin, Answer, AppliedLog, B, Background, C, Client, Cluster, Command, Committed, Crossing,
+    A, Admin, Answer, AppliedLog, B, Background, C, Capability, Client, Cluster, Command, Crossing,
     CtrlerCluster, Dimension, Flag, Group, GroupKind, HeldMessage, Interval, KEYS, Keys, KvCluster,
-    KvSetup, Lab, LockClient, Locks, Net, Omission, Overtaken, Pending, PlayResult, PlayedEntry,
-    Rafts, RecordedMessage, Recording, ScriptedPeers, ServiceLag, ShardGroup, ShardedCluster,
-    ShardedSetup, SingleServer, StudentCrate, Submission, VersionedClient, Wiretap, World, Writers,
-    command, discard, drop_all, join_all,
+    KvSetup, Lab, LockClient, Locks, Net, Overtaken, Pending, PlayResult, Rafts, RecordedMessage,
+    Recording, ScriptedPeers, ServiceLag, ShardGroup, ShardedCluster, ShardedSetup, SingleServer,
+    StudentCrate, Submission, VersionedClient, Wiretap, World, Writers, command, discard, drop_all,
+    join_all,
 };
-
-#[doc(hidden)]
-pub use lab_cluster::Capability;

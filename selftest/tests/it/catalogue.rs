@@ -3,9 +3,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
-use lab_harness::rules::{Breach, Severity};
 use lab_mutants::{Catalogue, Witness, apply, guide};
 use lab_rules::RULES;
+use lab_rules::{Breach, Severity};
 use lab_tests::TESTS;
 
 /// Rules without mutants: nobody can break L1 in safe Rust, and the mutants of other rules break

@@ -200,6 +200,7 @@ impl Submission {
     }
 
     /// Whether the submission is declared to lack this capability.
+    #[doc(hidden)]
     pub fn lacks(&self, capability: Capability) -> bool {
         self.lacks.contains(&capability)
     }
@@ -231,6 +232,7 @@ impl Submission {
     }
 
     /// Whether `krate` belongs to an optional lab of which the submission has no crate.
+    #[doc(hidden)]
     pub fn lacks_lab_of(&self, krate: StudentCrate) -> bool {
         OPTIONAL_LABS.iter().any(|lab| lab.contains(&krate) && !lab.iter().any(|it| self.has(*it)))
     }
@@ -258,15 +260,5 @@ impl Submission {
                  `Submission::of` in tests/tests/battery.rs binds one",
             )
         })
-    }
-
-    /// Whether it has the crate of lab 1.
-    pub fn has_kvsrv(&self) -> bool {
-        self.kvsrv.is_some()
-    }
-
-    /// Whether it has a shard controller or a sharded service.
-    pub fn has_sharding(&self) -> bool {
-        self.ctrler.is_some() || self.shardkv.is_some()
     }
 }

@@ -240,8 +240,7 @@ impl Breach {
 
     /// Whether the checkers' knowledge of the servers is still valid after this violation. A
     /// missing save changes nothing until a server restarts.
-    #[doc(hidden)]
-    pub fn keeps_facts(self) -> bool {
+    pub(crate) fn keeps_facts(self) -> bool {
         self.severity == Severity::Letter || self.is_missing_save
     }
 }

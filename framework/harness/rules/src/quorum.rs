@@ -21,11 +21,6 @@ impl Quorum {
     pub fn is_reached_by(self, count: usize) -> bool {
         self.size() <= count
     }
-
-    /// Whether `count` servers are exactly half of all.
-    pub fn is_tied_by(self, count: usize) -> bool {
-        2 * count == self.servers
-    }
 }
 
 #[cfg(test)]
@@ -37,6 +32,5 @@ mod tests {
         assert_eq!([1, 2, 3, 4, 5].map(|servers| Quorum::of(servers).size()), [1, 2, 2, 3, 3]);
         assert!(Quorum::of(4).is_reached_by(3), "three of four are a majority");
         assert!(!Quorum::of(4).is_reached_by(2), "half is no majority");
-        assert_eq!([4, 5].map(|servers| Quorum::of(servers).is_tied_by(2)), [true, false]);
     }
 }

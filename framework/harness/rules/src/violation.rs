@@ -16,7 +16,7 @@ pub struct Violation {
     /// The kind of violation.
     pub breach: Breach,
     /// The expected fact.
-    pub expected: Box<str>,
+    pub(crate) expected: Box<str>,
     /// The observed facts, which contradict it.
     pub seen: String,
     /// The time limit that the submission missed. `None` if the violation does not depend on one.
@@ -132,8 +132,7 @@ impl Act {
     }
 
     /// The index of the entry that it is about.
-    #[doc(hidden)]
-    pub fn index(self) -> Option<u64> {
+    pub(crate) fn index(self) -> Option<u64> {
         match self {
             Self::Sent { index, .. } | Self::Applied { index, .. } => Some(index),
             _ => None,

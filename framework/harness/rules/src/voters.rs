@@ -23,7 +23,7 @@ pub fn members(voters: &Voters) -> ServerSet {
 }
 
 /// A quorum of `one` and a quorum of `other` without a common server, if there are such.
-pub fn disjoint_quorums(one: &Voters, other: &Voters) -> Option<[ServerSet; 2]> {
+pub(crate) fn disjoint_quorums(one: &Voters, other: &Voters) -> Option<[ServerSet; 2]> {
     let mut quorums = subsets(&members(one)).into_iter().filter(|it| is_quorum(it, one));
     quorums.find_map(|quorum| {
         let rest = &members(other) - &quorum;
@@ -32,7 +32,7 @@ pub fn disjoint_quorums(one: &Voters, other: &Voters) -> Option<[ServerSet; 2]> 
 }
 
 /// Whether `set` has all servers that `start` and `target` share, and no server that is in neither.
-pub fn is_between(set: &ServerSet, start: &ServerSet, target: &ServerSet) -> bool {
+pub(crate) fn is_between(set: &ServerSet, start: &ServerSet, target: &ServerSet) -> bool {
     set.is_superset(&(start & target)) && set.is_subset(&(start | target))
 }
 

@@ -22,12 +22,12 @@ pub struct Test {
     pub rules: &'static [&'static str],
     /// The latent violations and deviations that fail a targeted test. With `None`, the latent
     /// violations of its rules do. See [`Test::fails_for`].
-    pub breaches: Option<&'static [Breach]>,
+    pub(crate) breaches: Option<&'static [Breach]>,
     /// Whether a *cost*, a violation that only wastes work or time, fails the test only if
     /// `breaches` lists it. Otherwise every cost fails the test, and no failure is minor.
     pub names_costs: bool,
     /// The feature that cargo needs to build this test.
-    pub feature: Option<&'static str>,
+    pub(crate) feature: Option<&'static str>,
     /// The steps of the test.
     pub scenario: fn(&Lab),
     /// How the test looks for bugs.
@@ -36,9 +36,9 @@ pub struct Test {
     /// empty list means all crates of the submission.
     pub crates: &'static [StudentCrate],
     /// Whether the test can only check messages that use the field names of Figure 2.
-    pub needs_figure2: bool,
+    pub(crate) needs_figure2: bool,
     /// Sets options that only this test needs.
-    pub configure: fn(&mut RunConfig),
+    pub(crate) configure: fn(&mut RunConfig),
     /// The requirement that the test checks, if MIT's course does not have that requirement.
     #[doc(hidden)]
     pub lab_only: Option<LabOnly>,
@@ -134,13 +134,11 @@ impl Test {
     }
 
     /// The same test, which is about a `requirement` that MIT's course does not have.
-    #[doc(hidden)]
     pub const fn only_in_this_lab(self, requirement: LabOnly) -> Self {
         Self { lab_only: Some(requirement), ..self }
     }
 
     /// The same test, which `needs` these capabilities.
-    #[doc(hidden)]
     pub const fn needing(self, needs: &'static [Capability]) -> Self {
         Self { needs, ..self }
     }

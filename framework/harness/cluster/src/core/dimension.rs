@@ -52,7 +52,7 @@ pub type Choices = BTreeMap<&'static str, Choice>;
 /// The parameters of one trial.
 #[derive(Clone, Default)]
 pub struct Drawn {
-    pub choices: Choices,
+    pub(crate) choices: Choices,
     /// The parameters that the trial has used so far, each with its level.
     pub used: Vec<(&'static Dimension, usize)>,
     /// The unusual values that the scenario has drawn itself. Shrinking leaves them as they are.

@@ -33,7 +33,6 @@ impl World {
     }
 
     /// Notes a `value` of `dimension` that the scenario has drawn with its own random numbers.
-    #[doc(hidden)]
     pub fn note_parameter(&self, dimension: &Dimension, value: u64) {
         let (ordinary, _) = dimension.values[0];
         if value != ordinary {

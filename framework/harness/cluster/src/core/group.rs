@@ -122,7 +122,7 @@ impl<K: GroupKind> Group<K> {
     }
 
     /// The identity of the group in its run.
-    pub fn id(&self) -> GroupIndex {
+    pub(crate) fn id(&self) -> GroupIndex {
         self.shared.members.group
     }
 
@@ -153,7 +153,7 @@ impl<K: GroupKind> Group<K> {
     }
 
     /// Whether a server has sent a pre-vote.
-    pub fn uses_pre_votes(&self) -> bool {
+    pub(crate) fn uses_pre_votes(&self) -> bool {
         self.directory.pre_votes(self.id()).are_used()
     }
 
@@ -298,13 +298,6 @@ impl<K: GroupKind> Group<K> {
     pub(crate) fn state_returned(&self, (who, term_min): (ServerIncarnation, u64), state: State) {
         self.emit(who.server, || ServerEvent::Tells(state));
         self.checkers().state_returned(who, state, term_min);
-    }
-
-    /// Fails the test if a call to one of the servers has hung.
-    pub fn check_all_answer(&self) {
-        if let Some(violation) = self.hanging_call() {
-            self.fail_with(violation);
-        }
     }
 
     pub(super) fn hanging_call(&self) -> Option<Violation> {

@@ -114,7 +114,7 @@ impl<K: GroupKind> Group<K> {
     }
 
     /// Whether `server` has started more than once.
-    pub fn has_restarted(&self, server: usize) -> bool {
+    pub(crate) fn has_restarted(&self, server: usize) -> bool {
         1 < self.shared.slots.lock()[server].incarnations
     }
 }

@@ -33,7 +33,6 @@ impl<K: GroupKind> Group<K> {
 
     /// Restarts `server` on its `side` of a partition. Its links and its `stalls` begin before `make`, so
     /// they apply to its first requests and to the first steps of its threads.
-    #[doc(hidden)]
     pub fn restart_on_side(&self, server: usize, side: &[usize], stalls: Stalls) {
         self.shared.slots.lock()[server].at_start = Some((side.to_vec(), stalls));
         self.start_server(server);
@@ -87,7 +86,7 @@ impl<K: GroupKind> Group<K> {
     }
 
     /// Calls `see` at each stage of each message from or to this group, from now on.
-    pub fn tap(&self, see: impl Fn(Stage, &Envelope<'_>) + Send + Sync + 'static) {
+    pub(crate) fn tap(&self, see: impl Fn(Stage, &Envelope<'_>) + Send + Sync + 'static) {
         let group = self.id();
         let directory = self.directory.clone();
         self.network().tap(move |event: &Event<'_>| {

@@ -17,7 +17,7 @@ pub type Omissions = BTreeMap<usize, Omission>;
 
 #[derive(Clone, Default)]
 pub struct Steps {
-    pub omissions: Omissions,
+    pub(crate) omissions: Omissions,
     pub(crate) begun_count: usize,
     pub taken: Vec<TakenStep>,
 }

@@ -103,20 +103,18 @@ impl World {
     }
 
     /// Whether the submission has this capability.
-    #[doc(hidden)]
     pub fn supports(&self, capability: Capability) -> bool {
         !self.lacks.contains(&capability)
     }
 
     /// Whether the test may restart servers. A scenario must check this unless its test requires
     /// persistence.
-    #[doc(hidden)]
     pub fn allows_restarts(&self) -> bool {
         self.supports(Capability::Persistence)
     }
 
     /// The operations of all clients so far.
-    pub fn history(&self) -> History {
+    pub(crate) fn history(&self) -> History {
         self.history.lock().clone()
     }
 

@@ -97,7 +97,6 @@ impl GroupKind for KvSrv {
 
 impl Lab {
     /// If the submission must return `Maybe` after lost replies, checks that some put has.
-    #[doc(hidden)]
     pub fn check_some_maybe(&self, server: &SingleServer) {
         if self.submission.owes_maybe {
             let operations = server.shared.kind.log.lock().history.operations.clone();

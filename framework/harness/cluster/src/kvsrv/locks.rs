@@ -69,7 +69,7 @@ pub struct LockClient {
 
 impl LockClient {
     /// The number by which failure messages and the history name the client.
-    pub fn number(&self) -> usize {
+    pub(crate) fn number(&self) -> usize {
         self.caller.number
     }
 

@@ -78,7 +78,7 @@ impl<K: GroupKind> Group<K> {
 
     /// Asks all servers for their state, so that a report can show it, and the checkers can find
     /// two leaders of one term.
-    pub fn look_at_all(&self) {
+    pub(crate) fn look_at_all(&self) {
         for server in self.all() {
             self.state(server);
         }

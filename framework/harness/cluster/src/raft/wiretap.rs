@@ -41,12 +41,12 @@ impl RecordedMessage {
     }
 
     /// The value of this field.
-    pub fn value(&self, field: Field) -> Option<Value<'_>> {
+    pub(crate) fn value(&self, field: Field) -> Option<Value<'_>> {
         self.fields().value(field)
     }
 
     /// Whether it has fields that the paper does not have.
-    pub fn has_extras(&self) -> bool {
+    pub(crate) fn has_extras(&self) -> bool {
         self.fields().has_extras()
     }
 

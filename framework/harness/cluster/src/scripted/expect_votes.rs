@@ -126,17 +126,6 @@ impl ScriptedPeers {
         self.wait_until(Duration::from_secs(5), PAUSE_MS, has_adopted)
     }
 
-    /// Like [`try_to_teach_term`](Self::try_to_teach_term), but the run misses its precondition if
-    /// that fails.
-    pub fn teach_term(&self, term: u64) {
-        if !self.try_to_teach_term(term) {
-            self.not_reached(format!(
-                "server {} to adopt term {term} from a candidate within 5 s",
-                self.subject
-            ));
-        }
-    }
-
     /// The time that the subject waits before each of its next `count` elections.
     pub fn waits(&self, count: usize) -> Vec<Duration> {
         let mut waits = Vec::new();

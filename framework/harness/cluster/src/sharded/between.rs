@@ -157,7 +157,7 @@ impl ShardedCluster {
     }
 
     /// Waits until no group has called another for half a second, at most for three seconds.
-    pub fn wait_for_silence(&self) {
+    pub(crate) fn wait_for_silence(&self) {
         const SILENCE: Duration = Duration::from_millis(500);
         let begin = now();
         let is_silent = || begin.max(self.shard_notes.last_crossing()) + SILENCE <= now();

@@ -57,7 +57,7 @@ impl ShardedCluster {
     }
 
     /// Puts a new value into `key`.
-    pub fn put(&self, client: &mut Client, key: &str) {
+    pub(crate) fn put(&self, client: &mut Client, key: &str) {
         client.put(key, &self.new_value(client));
     }
 

@@ -41,7 +41,6 @@ pub fn run_rafts_as(lab: &Lab, trial: Trial) {
 }
 
 /// A cluster with drawn sizes and rates. Lab 5 adds its own calls and phases to it.
-#[doc(hidden)]
 pub struct RaftSubject {
     cluster: Cluster,
     snapshots: Option<Interval>,
@@ -54,6 +53,7 @@ pub struct RaftSubject {
 }
 
 impl RaftSubject {
+    /// Starts a cluster with drawn parameters.
     pub fn draw(lab: &Lab, trial: Trial) -> Self {
         Self::draw_with(lab, trial, |servers, snapshots| {
             lab.cluster_with(servers, Net::Reliable, snapshots)
@@ -62,7 +62,7 @@ impl RaftSubject {
 
     /// Like `draw`, but `make` creates the cluster from the drawn number of servers and the drawn
     /// snapshot interval.
-    pub fn draw_with(
+    pub(crate) fn draw_with(
         lab: &Lab,
         trial: Trial,
         make: impl FnOnce(usize, Option<Interval>) -> Cluster,
@@ -94,6 +94,7 @@ impl RaftSubject {
         trial.run_with(lab, self, interlude);
     }
 
+    /// The servers.
     pub fn cluster(&self) -> &Cluster {
         &self.cluster
     }

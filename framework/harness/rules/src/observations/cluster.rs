@@ -171,7 +171,12 @@ impl Observations {
 
     /// Records and checks the state that `who` has returned. `known` is the lowest term that this
     /// state may have, because the server had shown that term before.
-    pub fn state_returned(&mut self, who: ServerIncarnation, state: State, known: u64) -> Check {
+    pub(crate) fn state_returned(
+        &mut self,
+        who: ServerIncarnation,
+        state: State,
+        known: u64,
+    ) -> Check {
         self.servers[who.server].shown.tell(state);
         self.check_aside(self.check_term(who.server, state.term, known, "what it told the test"));
         self.servers[who.server].terms.tell(state.term, self.at);

@@ -24,12 +24,12 @@ pub(crate) struct Entries {
 pub(crate) struct SentEntry {
     term: u64,
     pub(crate) prev_term: u64,
-    pub command: Box<[u8]>,
+    pub(crate) command: Box<[u8]>,
     is_plain: bool,
     /// A bit for each server that sent or received it.
     holders: u64,
     pub(crate) sender: usize,
-    pub at: Duration,
+    pub(crate) at: Duration,
 }
 
 impl SentEntry {
