@@ -143,7 +143,7 @@ impl fmt::Display for DecodeError {
 
 impl serde::de::Error for DecodeError {
     fn custom<T: fmt::Display>(message: T) -> Self {
-        Self::new(DecodeErrorKind::of_message(&message.to_string()))
+        Self::new(DecodeErrorKind::from_message(&message.to_string()))
     }
 
     fn invalid_type(found: Unexpected<'_>, expected: &dyn Expected) -> Self {
@@ -154,11 +154,11 @@ impl serde::de::Error for DecodeError {
 }
 
 impl DecodeErrorKind {
-    pub(crate) fn of_rmp_serde(error: &rmp_serde::decode::Error) -> Self {
+    pub(crate) fn from_rmp_serde(error: &rmp_serde::decode::Error) -> Self {
         use rmp_serde::decode::Error;
         let mismatch = |expected: &str, found| Self::Type { expected: expected.to_owned(), found };
         match error {
-            Error::Syntax(message) => Self::of_message(message),
+            Error::Syntax(message) => Self::from_message(message),
             Error::TypeMismatch(marker) => mismatch("another type", format!("{marker:?}")),
             Error::LengthMismatch(_) => mismatch("another length", "too many parts".to_owned()),
             Error::OutOfRange => mismatch("a smaller number", "one out of range".to_owned()),
@@ -169,7 +169,7 @@ impl DecodeErrorKind {
 
     /// Recovers the kind from the text of one of serde's standard errors, because `rmp-serde` keeps
     /// only that text. Any other text becomes a `Message`.
-    fn of_message(message: &str) -> Self {
+    fn from_message(message: &str) -> Self {
         let name_after = |start| Some(message.strip_prefix(start)?.strip_suffix('`')?.to_owned());
         let facts_after = |start, separator| {
             let (found, expected) = message.strip_prefix(start)?.split_once(separator)?;

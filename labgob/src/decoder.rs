@@ -166,7 +166,7 @@ impl<'de> Decoder<'de> {
         cause: &Error,
         decode: fn(&'de [u8]) -> Option<Error>,
     ) -> DecodeError {
-        let mut error = self.error(DecodeErrorKind::of_rmp_serde(cause), read_as);
+        let mut error = self.error(DecodeErrorKind::from_rmp_serde(cause), read_as);
         let (path, offset) = locate::wrong_part(next.value, error.kind(), decode);
         let start = self.total_bytes - next.after.len() - next.value.bytes().len();
         error.0.path = path;

@@ -28,12 +28,12 @@ pub(crate) const fn classic(test: Test) -> Test {
 }
 
 /// A targeted test. `Test::new` makes this kind, so nothing changes.
-pub(crate) const fn aimed(test: Test) -> Test {
+pub(crate) const fn targeted(test: Test) -> Test {
     test
 }
 
 /// A targeted test that reads and writes the messages of Raft.
-pub(crate) const fn aimed_at_messages(test: Test) -> Test {
+pub(crate) const fn targeted_at_messages(test: Test) -> Test {
     test.needing_figure2()
 }
 

@@ -69,8 +69,8 @@ impl Lineup {
             }
         };
         tests.extend(self.further);
-        note_withheld(&tests, &withheld);
-        lab_runner::main(Battery { tests: &tests, points: points::of_test }, self.submission)
+        print_withheld_notes(&tests, &withheld);
+        lab_runner::main(Battery { tests: &tests, points: points::for_test }, self.submission)
     }
 }
 
@@ -88,9 +88,9 @@ fn out_and_withheld(file: &Table) -> (Vec<Test>, Vec<Test>) {
 /// The crates that `scenario` declares, or else those of the lab that its first rule belongs to.
 fn crates_of(scenario: &Test) -> &'static [StudentCrate] {
     let letter = |test: &Test| test.rules.first()?.chars().next();
-    let of_same_lab =
+    let in_same_lab =
         TESTS.iter().chain(OPTIONAL_TESTS).find(|test| letter(test) == letter(scenario));
-    match of_same_lab {
+    match in_same_lab {
         Some(test) if scenario.crates.is_empty() => test.crates,
         _ => scenario.crates,
     }
@@ -98,7 +98,7 @@ fn crates_of(scenario: &Test) -> &'static [StudentCrate] {
 
 /// Prints a note for each argument that asks for a withheld test, or for a part that does not
 /// exist. The line "ok. 0 passed" alone would mislead.
-fn note_withheld(tests: &[Test], withheld: &[Test]) {
+fn print_withheld_notes(tests: &[Test], withheld: &[Test]) {
     for word in std::env::args_os().skip(1).filter_map(|word| word.into_string().ok()) {
         let is_word = |name: &str| name.eq_ignore_ascii_case(&word);
         let is_named = |test: &Test| is_word(test.name) || test.name.split("::").any(is_word);

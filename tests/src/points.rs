@@ -25,7 +25,7 @@ pub(crate) fn optional_file(part: &str) -> PathBuf {
 
 /// The points of the test with this name, or `None` if no file has any. The files are read at run
 /// time, so that a change of the points needs no rebuild.
-pub(crate) fn of_test(name: &str) -> Option<f64> {
+pub(crate) fn for_test(name: &str) -> Option<f64> {
     let main = own_workspace().join("tests/grading.toml");
     in_file(&main, name).or_else(|| in_file(&optional_file(name.split_once("::")?.0), name))
 }

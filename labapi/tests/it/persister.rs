@@ -147,7 +147,7 @@ fn a_save_under_a_lock_is_allowed() {
         let _guard = state.lock();
         persister.save(b"1", b"");
     });
-    assert_eq!(outcome.findings, [], "rule L4 allows a save under a lock");
+    assert_eq!(outcome.warnings, [], "rule L4 allows a save under a lock");
     outcome.unwrap();
 }
 

@@ -7,7 +7,7 @@ use std::time::Duration;
 use labrpc::ClientEnd;
 use labrpc_host::{Network, Server};
 use labrt::sync::Mutex;
-use labrt_host::{Clock, Failure, Machine, RunConfig};
+use labrt_host::{Clock, Machine, RunConfig, RunError};
 use serde::{Deserialize, Serialize};
 
 /// The seed of tests that need no special one.
@@ -51,7 +51,7 @@ pub fn passes<T: Send + 'static>(
 }
 
 /// Runs `main` under the virtual clock, where it must fail, and returns the failure.
-pub fn fails(main: impl FnOnce() + Send + 'static) -> Failure {
+pub fn fails(main: impl FnOnce() + Send + 'static) -> RunError {
     labrt_host::run(&RunConfig::virtual_time(SEED), main).result.expect_err("the run must fail")
 }
 

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use crate::common;
 use crate::common::{Junk, JunkServer, Lab};
 use labrpc_host::{Network, Server};
-use labrt_host::{FailureKind, Machine, RunConfig};
+use labrt_host::{Machine, RunConfig, RunErrorKind};
 
 labrpc::service! {
     /// No server registers this service.
@@ -58,7 +58,7 @@ fn a_call_of_an_unregistered_service_ends_the_run_and_names_the_line() {
         let client = AbsentClient::new(end);
         let _ = client.ask(&1);
     });
-    assert_eq!(failure.kind, FailureKind::Host);
+    assert_eq!(failure.kind, RunErrorKind::Host);
     let file = file!();
     assert_eq!(
         failure.message,
@@ -96,7 +96,7 @@ fn a_call_under_a_lock_is_reported_at_the_line_of_the_call() {
         line
     });
     let line = outcome.result.expect("the run succeeds with a finding");
-    let found: Vec<_> = outcome.findings.iter().map(text).collect();
+    let found: Vec<_> = outcome.warnings.iter().map(text).collect();
     assert_eq!(found.len(), 1, "{found:?}");
     assert!(found[0].contains("rule L4: waits for an RPC reply"), "{found:?}");
     assert!(found[0].contains(&format!("{}:{line}:", file!())), "line {line}: {found:?}");
@@ -140,7 +140,7 @@ fn a_reply_that_cannot_be_written_ends_the_run() {
         network.enable("a", true);
         let _ = MuteClient::new(end).ask(&1);
     });
-    assert_eq!((failure.kind, failure.machine.as_deref()), (FailureKind::Host, Some("m")));
+    assert_eq!((failure.kind, failure.machine.as_deref()), (RunErrorKind::Host, Some("m")));
     let beginning = "RPC Mute.ask could not be handled: the reply to Mute.ask cannot be sent: ";
     assert!(failure.message.starts_with(beginning), "{}", failure.message);
 }

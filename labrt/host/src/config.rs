@@ -32,7 +32,7 @@ pub enum Policy {
 /// The reaction to a thread that waits while it holds a lock (rule L4).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum LockWatch {
-    /// The run goes on, with one finding for each pair of a line that locks and a line that waits.
+    /// The run goes on, with one warning for each pair of a line that locks and a line that waits.
     Warn,
     /// The first such wait fails the run, if a handler or a call of the harness ever takes the lock.
     Strict,

@@ -61,11 +61,11 @@ impl Default for KillChannel {
 
 impl Domain {
     /// The domain of the threads that belong to no machine.
-    pub(crate) fn of_run() -> Self {
+    pub(crate) fn for_run() -> Self {
         Self { id: u32::MAX, ..Self::default() }
     }
 
-    pub(crate) fn of_machine(id: u32, name: String) -> Self {
+    pub(crate) fn for_machine(id: u32, name: String) -> Self {
         Self { id, machine: Some(name), ..Self::default() }
     }
 

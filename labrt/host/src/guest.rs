@@ -12,8 +12,8 @@ use crate::Place;
 use crate::clock::moment_after;
 use crate::dispatch::engine;
 use crate::engine::task::Needs;
-use crate::failure::{FailureKind, FindingKind};
 use crate::operation::Operation;
+use crate::run_error::{RunErrorKind, WarningKind};
 
 /// Runs `call` on behalf of the guest's line `place`. Reports show that line for a save, an RPC or
 /// a sleep inside `call`.
@@ -31,15 +31,15 @@ pub fn at<R>(place: Place, call: impl FnOnce() -> R) -> R {
 
 /// The place that reports show for a save, an RPC or a sleep from `caller`.
 pub fn place_of(caller: &'static Location<'static>) -> Place {
-    let of_guest =
+    let guest_place =
         engine().and_then(|it| it.with(|s| s.tasks.get(s.running as usize)?.guest_place));
-    of_guest.unwrap_or(Place::Rust(caller))
+    guest_place.unwrap_or(Place::Rust(caller))
 }
 
-/// Lets `time` pass in a loop that polls without a wait, and records a finding.
+/// Lets `time` pass in a loop that polls without a wait, and records a warning.
 pub fn spin(place: Place, time: Duration) {
     if let Some(engine) = engine() {
-        engine.with(|s| s.add_finding(FindingKind::BusyLoop { place }, s.running));
+        engine.with(|s| s.add_warning(WarningKind::BusyLoop { place }, s.running));
         engine.block(Operation::Spin, Needs::Anybody, place, moment_after(time));
     }
 }
@@ -48,6 +48,6 @@ pub fn spin(place: Place, time: Duration) {
 pub fn panicked(message: &str, place: Option<&str>, backtrace: String) {
     let message = format!("{message}\nat {}", place.unwrap_or("an unknown place"));
     if let Some(engine) = engine() {
-        engine.with(|s| s.fail(FailureKind::Panic, message, Some(backtrace)));
+        engine.with(|s| s.fail(RunErrorKind::Panic, message, Some(backtrace)));
     }
 }

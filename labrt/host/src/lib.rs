@@ -8,7 +8,7 @@
 //! * [`run`] takes a [`RunConfig`] and a main function, and returns an [`Outcome`]
 //! * [`Machine`] is a failure domain: threads that crash together
 //! * [`event`] runs code later, [`oneshot`] passes one value, [`random`] has seeded numbers
-//! * [`Failure`] ends a run; a [`Finding`] does not
+//! * [`RunError`] ends a run; a [`RuntimeWarning`] does not
 //! * [`heap`] measures the memory that a run keeps
 //! * [`guest`] runs code of another language, such as Go
 //!
@@ -36,7 +36,6 @@ pub mod dispatch;
 mod domain;
 pub mod engine;
 pub mod event;
-mod failure;
 pub mod guest;
 pub mod heap;
 mod inspection;
@@ -52,6 +51,7 @@ mod place;
 pub mod random;
 pub mod real;
 mod run;
+mod run_error;
 mod seconds;
 mod seeded_inputs;
 mod seeds;
@@ -62,11 +62,11 @@ pub mod watch;
 
 pub use clock::{clock, moment, moment_after, now};
 pub use config::{Clock, Limits, LockWatch, Policy, RunConfig};
-pub use failure::{Failure, FailureKind, Finding, FindingKind};
 pub use machine::{Machine, Stalls};
 pub use operation::Operation;
 pub use outcome::{Outcome, RunReport};
 pub use place::{Place, SourceLine};
 pub use run::{fail, run, stop};
+pub use run_error::{RunError, RunErrorKind, RuntimeWarning, WarningKind};
 pub use seeded_inputs::SeededInputs;
 pub use wait::{check, is_alive, point, sleep};

@@ -3,15 +3,15 @@
 use std::time::Duration;
 
 use crate::config::Clock;
-use crate::failure::{Failure, Finding};
+use crate::run_error::{RunError, RuntimeWarning};
 
 /// How a run ended, and what it found.
 #[derive(Debug)]
 pub struct Outcome<T> {
     /// The main function's result, or the failure that ended the run first.
-    pub result: Result<T, Failure>,
-    /// The findings, in the order in which they first happened.
-    pub findings: Vec<Finding>,
+    pub result: Result<T, RunError>,
+    /// The warnings, in the order in which they first happened.
+    pub warnings: Vec<RuntimeWarning>,
     /// The run's statistics.
     pub report: RunReport,
 }

@@ -4,11 +4,11 @@ use crate::Place;
 use crate::config::{Clock, RunConfig};
 use crate::dispatch::{Current, current};
 use crate::engine;
-use crate::failure::{Failure, FailureKind};
 use crate::kill;
 use crate::outcome::{Outcome, RunReport};
 use crate::panic_hook;
 use crate::real::RealRun;
+use crate::run_error::{RunError, RunErrorKind};
 use crate::thread::keeping_result;
 
 /// Runs `main` as the first lab thread of a new run, under the clock of `config`, and waits for the
@@ -38,23 +38,23 @@ pub fn run<T: Send + 'static>(
     panic_hook::install();
     // The engines know nothing about the type of the result, so they are compiled only once.
     let (main, value) = keeping_result(main);
-    let Outcome { result, findings, report } = match config.clock {
+    let Outcome { result, warnings, report } = match config.clock {
         Clock::Virtual => engine::run::run(config, main, Place::caller()),
         Clock::Real => RealRun::start(config, main, Place::caller()),
     };
     let result = match (result, value.lock().take()) {
         (Err(failure), _) => Err(failure),
         (Ok(()), Some(value)) => Ok(value),
-        (Ok(()), None) => Err(Failure::of_the_run(
-            FailureKind::Host,
+        (Ok(()), None) => Err(RunError::without_thread(
+            RunErrorKind::Host,
             "the main function ended without a value; this is a bug in labrt".to_owned(),
         )),
     };
     let report = RunReport { seed: config.seed, clock: config.clock, ..report };
-    Outcome { result, findings, report }
+    Outcome { result, warnings, report }
 }
 
-/// Ends the caller's run with a failure of kind [`FailureKind::Host`], and unwinds the caller. The
+/// Ends the caller's run with a failure of kind [`RunErrorKind::Host`], and unwinds the caller. The
 /// host calls this when a test fails, or when it finds a misuse.
 ///
 /// # Panics
@@ -81,7 +81,7 @@ pub fn stop(message: impl Into<String>) {
     let message = message.into();
     match current() {
         Current::Outside => panic!("{message}"),
-        Current::Real(thread) => thread.run.stop(thread.failure(FailureKind::Host, message)),
-        Current::Virtual(engine) => engine.with(|s| s.fail(FailureKind::Host, message, None)),
+        Current::Real(thread) => thread.run.stop(thread.failure(RunErrorKind::Host, message)),
+        Current::Virtual(engine) => engine.with(|s| s.fail(RunErrorKind::Host, message, None)),
     }
 }

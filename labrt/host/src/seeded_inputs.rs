@@ -15,7 +15,7 @@ pub struct SeededInputs {
 impl SeededInputs {
     /// The inputs that the seed decided in the last run of this process. Before the first run,
     /// there are none.
-    pub fn of_last_run() -> Self {
+    pub fn in_last_run() -> Self {
         Self { clocks: safety_net::is_active(), hash_maps: entropy::source::seeds_hash_maps() }
     }
 }

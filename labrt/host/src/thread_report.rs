@@ -55,13 +55,13 @@ pub(crate) fn place_name(place: Place) -> String {
 }
 
 /// The text ` of machine 'NAME'`, which follows the name of a thread. Empty without a machine.
-pub(crate) fn of_machine(machine: &Option<String>) -> String {
+pub(crate) fn machine_suffix(machine: &Option<String>) -> String {
     machine.as_ref().map_or(String::new(), |machine| format!(" of machine '{machine}'"))
 }
 
 impl fmt::Display for ThreadReport {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "  '{}'{}", self.name, of_machine(&self.machine))?;
+        write!(f, "  '{}'{}", self.name, machine_suffix(&self.machine))?;
         match &self.waits {
             Some(wait) if wait.operation == Operation::Ended => {
                 write!(f, " {} at {}", wait.verb(), Seconds(wait.since))?;

@@ -63,7 +63,7 @@ fn imports() -> Imports {
 }
 
 /// The same imports, with each top-level module as one.
-fn of_top_level(imports: &Imports) -> Imports {
+fn top_level_imports(imports: &Imports) -> Imports {
     let top = |module: &Module| Module::from_iter(module.first().cloned());
     let mut merged = Imports::new();
     for (module, used) in imports {
@@ -87,7 +87,7 @@ fn in_circles(mut imports: Imports) -> Vec<String> {
 #[test]
 fn no_modules_import_each_other() {
     assert_eq!(in_circles(imports()), [""; 0]);
-    assert_eq!(in_circles(of_top_level(&imports())), [""; 0]);
+    assert_eq!(in_circles(top_level_imports(&imports())), [""; 0]);
 }
 
 #[test]

@@ -119,7 +119,7 @@ impl<T> Channel<T> {
     pub(super) fn receive(&self, timeout: Timeout, place: Place) -> Result<T, RecvTimeoutError> {
         loop {
             let mut queue = self.queue.lock();
-            self.receivers.note_caller();
+            self.receivers.record_caller();
             if let Some(value) = queue.take(self.capacity) {
                 return Ok(value);
             }

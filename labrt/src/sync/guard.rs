@@ -37,7 +37,7 @@ impl<'a, G> Guard<'a, G> {
             Current::Virtual(engine) => {
                 cell.lock(engine, operation, place);
                 let real = try_now().unwrap_or_else(|| held_elsewhere());
-                return Self::of_engine(engine, cell, real, place);
+                return Self::from_engine(engine, cell, real, place);
             }
             Current::Real(thread) => thread.check(),
             Current::Outside => {}
@@ -67,13 +67,13 @@ impl<'a, G> Guard<'a, G> {
             let real = cell
                 .try_lock(engine, operation, place)
                 .then(|| try_now().unwrap_or_else(|| held_elsewhere()))?;
-            return Some(Self::of_engine(engine, cell, real, place));
+            return Some(Self::from_engine(engine, cell, real, place));
         }
         labrt_host::check();
         Some(Self { cell, real: Some(try_now()?), virtual_place: None, is_inspected: false })
     }
 
-    fn of_engine(engine: &Engine, cell: &'a LockCell, real: G, place: Place) -> Self {
+    fn from_engine(engine: &Engine, cell: &'a LockCell, real: G, place: Place) -> Self {
         let is_inspected = engine.is_inspected();
         Self { cell, real: Some(real), virtual_place: Some(place), is_inspected }
     }

@@ -3,7 +3,7 @@
 use std::process::{Command, Output};
 use std::time::Duration;
 
-use labrt_host::{Failure, Limits, RunConfig};
+use labrt_host::{Limits, RunConfig, RunError};
 
 /// Names the test whose program this process must run.
 const CHILD: &str = "LABRT_TEST_CHILD";
@@ -27,7 +27,7 @@ pub(crate) fn config(seed: u64) -> RunConfig {
 }
 
 /// Checks that the failure names this thread, and that its message names this place.
-pub(crate) fn assert_names(failure: &Failure, thread: &str, place: &str) {
+pub(crate) fn assert_names(failure: &RunError, thread: &str, place: &str) {
     assert_eq!(failure.thread.as_deref(), Some(thread), "the thread in\n{failure}");
     let is_place = |word: &str| {
         word.trim_end_matches([',', ':', ';']) == place || word.starts_with(&format!("{place}:"))

@@ -11,7 +11,7 @@ use labrt::sync::atomic::AtomicU64;
 use labrt::sync::{Arc, Condvar, Mutex, RwLock};
 use labrt::thread;
 use labrt::time::{Duration, Instant};
-use labrt_host::{FailureKind, Machine, Policy, RunConfig, event, run};
+use labrt_host::{Machine, Policy, RunConfig, RunErrorKind, event, run};
 
 const MILLI: Duration = Duration::from_millis(1);
 
@@ -203,7 +203,7 @@ mod policies {
                     Err(failure) => {
                         assert_eq!(
                             failure.kind,
-                            FailureKind::Panic,
+                            RunErrorKind::Panic,
                             "{policy:?}, seed {seed}: {failure}"
                         );
                         true

@@ -8,7 +8,7 @@ use labrt::thread;
 use labrt_host::engine::Engine;
 use labrt_host::engine::lock::LockCell;
 use labrt_host::{
-    FailureKind, Machine, Operation, Outcome, Place, RunConfig, SourceLine, guest, run,
+    Machine, Operation, Outcome, Place, RunConfig, RunErrorKind, SourceLine, guest, run,
 };
 
 fn line(line: u32) -> Place {
@@ -27,8 +27,8 @@ fn with_lock(main: impl FnOnce(Arc<LockCell>) + Send + 'static) -> Outcome<()> {
 fn a_place_holds_only_for_one_call_of_one_thread() {
     let here = Location::caller();
     let outcome = run(&RunConfig::virtual_time(1), move || {
-        let of_other = || thread::spawn(move || guest::place_of(here)).join().expect("a place");
-        (guest::at(line(7), || [of_other(), guest::place_of(here)]), guest::place_of(here))
+        let other_place = || thread::spawn(move || guest::place_of(here)).join().expect("a place");
+        (guest::at(line(7), || [other_place(), guest::place_of(here)]), guest::place_of(here))
     });
     assert_eq!(outcome.unwrap(), ([Place::Rust(here), line(7)], Place::Rust(here)));
 }
@@ -48,7 +48,7 @@ fn a_second_lock_is_a_deadlock_only_if_no_other_thread_unlocks() {
     };
     lock_twice(true).unwrap();
     let failure = lock_twice(false).result.expect_err("a deadlock");
-    assert_eq!(failure.kind, FailureKind::DeadlockCycle);
+    assert_eq!(failure.kind, RunErrorKind::DeadlockCycle);
     assert!(failure.message.contains("Mutex at raft/raft.go:2 "), "{failure}");
 }
 

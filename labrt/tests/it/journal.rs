@@ -108,7 +108,7 @@ fn a_wait_under_a_lock_is_harmless_until_another_thread_wants_that_lock() {
                 thread::spawn(move || drop(lock.lock())).join().expect("it does not panic");
             }
         });
-        let harmless: Vec<bool> = outcome.findings.iter().map(|it| it.is_harmless).collect();
+        let harmless: Vec<bool> = outcome.warnings.iter().map(|it| it.is_harmless).collect();
         assert_eq!(harmless, [!is_wanted]);
     }
 }

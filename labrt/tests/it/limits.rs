@@ -6,7 +6,7 @@ use labrt::sync::atomic::{AtomicBool, Ordering::SeqCst};
 use labrt::sync::{Arc, Mutex};
 use labrt::thread::{self, Builder};
 use labrt::time::Duration;
-use labrt_host::{Failure, FailureKind, Limits, Policy, RunConfig, run};
+use labrt_host::{Limits, Policy, RunConfig, RunError, RunErrorKind, run};
 
 const MILLI: Duration = Duration::from_millis(1);
 
@@ -30,7 +30,7 @@ fn spins(lines: &[u32], program: fn()) {
         let outcome = run(&RunConfig { policy, ..config() }, program);
         let report = outcome.report;
         let failure = outcome.result.expect_err("the run fails");
-        assert_eq!(failure.kind, FailureKind::StepLimit, "{policy:?}: {failure}");
+        assert_eq!(failure.kind, RunErrorKind::StepLimit, "{policy:?}: {failure}");
         assert_eq!(report.steps, STEPS, "{policy:?}: it ends exactly at the limit");
         assert_eq!(report.leaked, 0, "{policy:?}: spinning threads can be ended");
         assert!(failure.thread.is_some(), "{policy:?}: the failure names a thread: {failure}");
@@ -165,7 +165,7 @@ fn a_run_that_goes_on_forever() {
         }
     });
     let failure = outcome.result.expect_err("the run fails");
-    assert_eq!(failure.kind, FailureKind::VirtualTimeLimit, "{failure}");
+    assert_eq!(failure.kind, RunErrorKind::VirtualTimeLimit, "{failure}");
     assert_eq!(
         failure.message, "the run is still going on after 100.000 s of virtual time",
         "{failure}"
@@ -182,7 +182,7 @@ fn a_wait_that_ends_after_the_limit() {
         thread::sleep(Duration::from_secs(100_000));
     });
     let failure = outcome.result.expect_err("the run fails");
-    assert_eq!(failure.kind, FailureKind::VirtualTimeLimit, "{failure}");
+    assert_eq!(failure.kind, RunErrorKind::VirtualTimeLimit, "{failure}");
     assert!(
         failure.at < Duration::from_secs(101),
         "the report shows the limit, not the end of the wait: {failure}"
@@ -202,8 +202,8 @@ fn a_run_just_within_its_limits() {
     assert_eq!(outcome.report.live_max, 100, "main and 99");
 }
 
-fn too_many(failure: &Failure, line: u32) {
-    assert_eq!(failure.kind, FailureKind::TooManyThreads, "{failure}");
+fn too_many(failure: &RunError, line: u32) {
+    assert_eq!(failure.kind, RunErrorKind::TooManyThreads, "{failure}");
     assert_eq!(failure.thread.as_deref(), Some("main"), "the thread that started one too many");
     let begin = format!(
         "101 lab threads are alive at once, and the limit is 100; 99 of them were spawned at {}:{line}:",

@@ -5,7 +5,7 @@ use labrt::channel::unbounded;
 use labrt::sync::{Arc, Mutex, RwLock};
 use labrt::thread;
 use labrt::time::Duration;
-use labrt_host::{FailureKind, Machine, Operation, RunConfig, Stalls, now, run};
+use labrt_host::{Machine, Operation, RunConfig, RunErrorKind, Stalls, now, run};
 
 const SECOND: Duration = Duration::from_secs(1);
 const ALWAYS: Stalls = Stalls { one_in: 1, longest: Duration::from_secs(2) };
@@ -159,7 +159,7 @@ fn a_report_names_the_stalled_thread() {
         labrt_host::fail("the test is over");
     });
     let failure = outcome.result.expect_err("the test ends the run with a failure");
-    assert_eq!(failure.kind, FailureKind::Host);
+    assert_eq!(failure.kind, RunErrorKind::Host);
     let waits = failure.threads.iter().find(|thread| thread.name == "stalled");
     let waits = waits.and_then(|thread| thread.waits.as_ref()).expect("it waits");
     assert_eq!(waits.operation, Operation::Stall);

@@ -11,22 +11,22 @@ use labrt_host::{Machine, RunConfig, run};
 fn the_hook_runs_after_each_turn_with_its_machine() {
     let last = Arc::new(std::sync::Mutex::new(String::new()));
     let told = Arc::new(std::sync::Mutex::new(Vec::new()));
-    let of_hook = told.clone();
-    let of_run = last.clone();
+    let for_hook = told.clone();
+    let for_run = last.clone();
     let outcome = run(&RunConfig::virtual_time(3), move || {
         let turns = Rc::new(RefCell::new(0));
-        let of_turns = of_run.clone();
+        let for_turns = for_run.clone();
         after_turns(move |machine| {
             *turns.borrow_mut() += 1;
-            let done = std::mem::take(&mut *of_turns.lock().expect("nobody panics"));
+            let done = std::mem::take(&mut *for_turns.lock().expect("nobody panics"));
             if !done.is_empty() {
-                of_hook.lock().expect("nobody panics").push((done, machine.map(str::to_owned)));
+                for_hook.lock().expect("nobody panics").push((done, machine.map(str::to_owned)));
             }
         });
         let lock = Arc::new(Mutex::new(()));
         for name in ["one", "two"] {
             let lock = lock.clone();
-            let last = of_run.clone();
+            let last = for_run.clone();
             let work = move || {
                 drop(lock.lock());
                 *last.lock().expect("nobody panics") = name.to_owned();

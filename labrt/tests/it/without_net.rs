@@ -147,7 +147,7 @@ fn the_seed_decides_the_order_of_a_hash_map() {
         let order = |seed| run(&config(seed), keys).unwrap();
         assert_eq!(order(1), order(1), "the same seed gives the same order");
         assert_ne!(order(1), order(2), "another seed gives another order");
-        assert_eq!(SeededInputs::of_last_run(), SeededInputs { clocks: false, hash_maps: true });
+        assert_eq!(SeededInputs::in_last_run(), SeededInputs { clocks: false, hash_maps: true });
         let outside = std::thread::spawn(keys).join().expect("it does not panic");
         return println!("inside={:?}\noutside={outside:?}", order(1));
     }

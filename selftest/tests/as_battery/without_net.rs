@@ -44,13 +44,13 @@ pub(crate) fn trials() -> Vec<Trial> {
 struct Recurses;
 
 #[allow(unconditional_recursion)]
-fn stand_for_election(term: u64) -> u64 {
-    black_box(stand_for_election(black_box(term + 1))) + 1
+fn start_election(term: u64) -> u64 {
+    black_box(start_election(black_box(term + 1))) + 1
 }
 
 impl Behaviour for Recurses {
     fn make(_: Vec<ClientEnd>, _: usize, _: Arc<Persister>, _: Sender<ApplyMsg>) -> Self {
-        thread::spawn(|| stand_for_election(1));
+        thread::spawn(|| start_election(1));
         Self
     }
 }

@@ -125,7 +125,7 @@ fn a_mutant_runs_no_scenario_of_a_student() {
 }
 
 #[test]
-fn a_witness_shows_its_hazard_and_its_harm() {
+fn a_witness_shows_its_latent_violation_and_its_harm() {
     let out = grade(&["mutants", "--witnesses", "C1a", "--seeds", "100"]);
     assert!(out.contains("latent  COMMIT_OF_OLD_TERM"), "{out}");
     assert!(out.contains("harm    two servers apply different commands"), "{out}");
@@ -212,7 +212,7 @@ fn a_wrong_commit_explains_a_conflict_at_its_index_many_terms_later() {
 }
 
 #[test]
-fn a_hazard_alone_is_no_harm() {
+fn a_latent_violation_alone_is_no_harm() {
     let tests = "2X::one_vote,2X::stalled_threads";
     let out = grade(&["mutants", "E5a", "--only-harm", "--until", "over", "--tests", tests]);
     assert!(out.contains("2X::stalled_threads 1/1"), "two votes lead to harm here: {out}");

@@ -113,12 +113,12 @@ fn the_page_of_common_bugs_has_each_bug_below_its_rule() {
 
 /// `cargo xtask validate` repeats the runs of the witnesses.
 #[test]
-fn witnesses_name_known_hazards_mutants_and_tests() {
+fn witnesses_name_known_latent_violations_mutants_and_tests() {
     let witnesses = Witness::read_all(root()).unwrap_or_else(|error| panic!("{error}"));
     let shown: BTreeSet<&str> =
         witnesses.iter().flat_map(|it| it.hazards.keys()).map(String::as_str).collect();
     let hazards: BTreeSet<&str> =
-        Breach::all().filter(|it| it.severity == Severity::Hazard).map(Breach::name).collect();
+        Breach::all().filter(|it| it.severity == Severity::Latent).map(Breach::name).collect();
     let unmatched: Vec<_> = shown.difference(&hazards).collect();
     assert!(unmatched.is_empty(), "these violations are no hazards: {unmatched:?}");
 

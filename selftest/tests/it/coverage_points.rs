@@ -2,7 +2,7 @@
 
 use lab_harness::Approach;
 use lab_harness::cluster::{Lab, Net};
-use lab_harness::random::wide::{self, Trial};
+use lab_harness::random::wide::{self, TrialKind};
 use lab_record::Outcome as Verdict;
 use lab_record::coverage::Circumstance::{self, *};
 use lab_record::coverage::{Combination, Coverage};
@@ -45,9 +45,9 @@ fn measure(scenario: fn(&Lab), trials: u32) -> Coverage {
     run(scenario, trials, true).coverage.expect("the test measures its situations")
 }
 
-fn count(coverage: &Coverage, situation: &[Circumstance]) -> u64 {
-    let situation = Combination::from_iter(situation.iter().copied());
-    coverage.reached.get(&situation).copied().unwrap_or_default()
+fn count(coverage: &Coverage, point: &[Circumstance]) -> u64 {
+    let point = Combination::from_iter(point.iter().copied());
+    coverage.reached.get(&point).copied().unwrap_or_default()
 }
 
 fn has(coverage: &Coverage, circumstance: Circumstance) -> bool {
@@ -72,7 +72,7 @@ fn one_cut_and_a_restart(lab: &Lab) {
 }
 
 #[test]
-fn a_calm_run_has_no_fault_among_its_situations() {
+fn a_calm_run_has_no_fault_among_its_coverage_points() {
     let coverage = measure(calm, 3);
     assert_eq!((coverage.trial_count, count(&coverage, &[Entries, Follows, Connected])), (3, 3));
     for fault in [Crash, Restarted, PartlyCut, OthersCut, PeerDown, Isolated, Snapshot, NoClient] {
@@ -106,10 +106,10 @@ fn the_meter_changes_no_step() {
 #[track_caller]
 fn assert_reaches(scenario: fn(&Lab), trials: u32, floors: &[(&[Circumstance], u64)]) {
     let coverage = measure(scenario, trials);
-    for (situation, floor) in floors {
-        let count = count(&coverage, situation);
-        eprintln!("XX {count} {floor} {situation:?}");
-        assert!(*floor <= count, "{count} of {trials} trials reach {situation:?}");
+    for (point, floor) in floors {
+        let count = count(&coverage, point);
+        eprintln!("XX {count} {floor} {point:?}");
+        assert!(*floor <= count, "{count} of {trials} trials reach {point:?}");
     }
 }
 
@@ -164,9 +164,9 @@ fn clients_reach_the_rare_states_of_a_service() {
 }
 
 #[test]
-fn scenes_bring_clients_to_former_leaders() {
+fn schedules_bring_clients_to_former_leaders() {
     assert_reaches(
-        |lab| wide::run_service_as(lab, Trial::Scenes),
+        |lab| wide::run_service_as(lab, TrialKind::Schedules),
         60,
         &[
             (&[ClientRequest, LeadsInVain, PartlyCut], 8),
@@ -177,9 +177,9 @@ fn scenes_bring_clients_to_former_leaders() {
 }
 
 #[test]
-fn scenes_bring_faults_to_open_moves() {
+fn schedules_bring_faults_to_open_moves() {
     assert_reaches(
-        |lab| wide::run_shards_as(lab, Trial::Scenes),
+        |lab| wide::run_shards_as(lab, TrialKind::Schedules),
         30,
         &[
             (&[ClientRequest, LeadsWithoutCommit, GetsBack], 4),

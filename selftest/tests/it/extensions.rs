@@ -119,13 +119,13 @@ impl<const INDEX: u64> Raft for Pretender<INDEX> {
 #[test]
 fn constant_answers_pass_no_test_of_5b() {
     for test in tests_of("5B") {
-        for (run, of_reads) in [
+        for (run, read_breach) in [
             (run::<Pretender<0>>(test), Breach::STALE_READ_INDEX),
             (run::<Pretender<DECLINES>>(test), Breach::READ_NOT_CONFIRMED),
             (run::<Pretender<{ u64::MAX }>>(test), Breach::READ_INDEX_NOT_DELIVERED),
         ] {
             let breach =
-                if test.rules[0].starts_with('T') { Breach::TRANSFER_FAILS } else { of_reads };
+                if test.rules[0].starts_with('T') { Breach::TRANSFER_FAILS } else { read_breach };
             assert_eq!(run.breach(), Some(breach), "{}", run.text());
         }
     }

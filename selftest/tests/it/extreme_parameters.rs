@@ -5,7 +5,7 @@ use std::sync::atomic::{AtomicUsize, Ordering::Relaxed};
 
 use lab_harness::Approach;
 use lab_harness::cluster::{Dimension, Lab};
-use lab_harness::random::wide::{self, Trial::Episodes, dimensions};
+use lab_harness::random::wide::{self, TrialKind::Phases, dimensions};
 use lab_harness::rules::Breach;
 use lab_record::Outcome as Verdict;
 use lab_runner::TestRun;
@@ -31,10 +31,10 @@ fn test_named(name: &str) -> Test {
 #[test]
 fn the_trials_use_both_ends_of_each_dimension() {
     let tests: [(_, fn(&Lab), _); 4] = [
-        ("2R::wide_world", |lab| wide::run_rafts_as(lab, Episodes), 80),
-        ("3R::wide_world", |lab| wide::run_service_as(lab, Episodes), 40),
-        ("4R::wide_world", |lab| wide::run_shards_as(lab, Episodes), 40),
-        ("4R::wide_controller", |lab| wide::run_controller_as(lab, Episodes), 25),
+        ("2R::wide_world", |lab| wide::run_rafts_as(lab, Phases), 80),
+        ("3R::wide_world", |lab| wide::run_service_as(lab, Phases), 40),
+        ("4R::wide_world", |lab| wide::run_shards_as(lab, Phases), 40),
+        ("4R::wide_controller", |lab| wide::run_controller_as(lab, Phases), 25),
     ];
     let mut used = BTreeSet::new();
     for (name, scenario, trials) in tests {
@@ -59,7 +59,7 @@ fn the_largest_values_show_in_the_network() {
         lab.network().tap(|event| {
             REQUEST_BYTES.fetch_max(event.message.bytes().len(), Relaxed);
         });
-        wide::run_rafts_as(lab, Episodes);
+        wide::run_rafts_as(lab, Phases);
         SECONDS.fetch_max(now().as_secs() as usize, Relaxed);
     }
     let run = run(Test { scenario: measured, ..test_named("2R::wide_world") }, 80);

@@ -21,10 +21,10 @@ fn run<B: Behaviour>(name: &str) -> TestRun {
 
 /// Runs the test `name` as a targeted test that ends at the first of `breaches`. Otherwise a Raft
 /// that never elects a leader would fail for that instead.
-fn run_aimed_at<B: Behaviour>(name: &str, breaches: &'static [Breach]) -> TestRun {
+fn run_targeting<B: Behaviour>(name: &str, breaches: &'static [Breach]) -> TestRun {
     let test = TESTS.iter().find(|test| test.name == name).expect("a test of the table");
     let test =
-        Test { names_costs: false, ..test.with_approach(Approach::Aimed).failing_for(breaches) };
+        Test { names_costs: false, ..test.with_approach(Approach::Targeted).failing_for(breaches) };
     run_test(&test, submission::<B>(), &RunConfig::virtual_time(7))
 }
 
@@ -141,8 +141,8 @@ fn a_deadlock_names_a_second_rule_only_if_a_thread_waits_for_more_than_a_lock() 
 #[test]
 fn a_wait_under_a_lock_names_a_second_rule_only_for_a_snapshot() {
     let test = "2X::no_wait_under_lock";
-    names(&run_aimed_at::<SleepsUnderTheMainLock<true>>(test, &[]), "L4", Some("N8"));
-    names(&run_aimed_at::<SleepsUnderTheMainLock<false>>(test, &[]), "L4", None);
+    names(&run_targeting::<SleepsUnderTheMainLock<true>>(test, &[]), "L4", Some("N8"));
+    names(&run_targeting::<SleepsUnderTheMainLock<false>>(test, &[]), "L4", None);
 }
 
 #[track_caller]
@@ -165,7 +165,7 @@ fn a_lost_term_of_a_snapshot_is_told_from_old_entries_after_it() {
 
 #[test]
 fn two_votes_of_one_server_are_found_in_its_messages() {
-    let run = run_aimed_at::<VotesForAll<true>>("2A::initial_election", &[Breach::TWO_VOTES]);
+    let run = run_targeting::<VotesForAll<true>>("2A::initial_election", &[Breach::TWO_VOTES]);
     let violation = run.findings.violation.as_ref().expect("a checker found it");
     assert_eq!(violation.breach, Breach::TWO_VOTES, "{}", run.text());
     assert_eq!((run.verdict(), run.rule()), (Verdict::Fail, Some("E5")), "{}", run.text());
@@ -178,7 +178,7 @@ fn two_votes_of_one_server_are_found_in_its_messages() {
 
 #[test]
 fn a_term_that_is_not_saved_is_found_before_any_crash() {
-    let run = run_aimed_at::<VotesForAll<false>>("2A::initial_election", &[Breach::UNSAVED_TERM]);
+    let run = run_targeting::<VotesForAll<false>>("2A::initial_election", &[Breach::UNSAVED_TERM]);
     let violation = run.findings.violation.as_ref().expect("a checker found it");
     assert_eq!(violation.breach, Breach::UNSAVED_TERM, "{}", run.text());
     assert_eq!((run.verdict(), run.rule()), (Verdict::Fail, Some("P1")), "{}", run.text());

@@ -23,13 +23,13 @@ fn name(line: &str) -> Vec<&str> {
 
 #[test]
 fn all_programs_share_the_build_of_cargo_test() {
-    let of_cargo_test = packages(&[]);
-    let shared: BTreeSet<_> = of_cargo_test.iter().map(|line| name(line)).collect();
+    let test_packages = packages(&[]);
+    let shared: BTreeSet<_> = test_packages.iter().map(|line| name(line)).collect();
     let programs = ["grader", "lab-serve", "xtask"].map(|name| ["-p", name, "-eno-dev"]);
     let tested = STUDENT_CRATES.into_iter().chain(["lab-tests"]);
     for args in tested.map(|name| ["-p", name, "-enormal,build,dev"]).chain(programs) {
         let mut others = packages(&args);
-        others.retain(|line| shared.contains(&name(line)) && !of_cargo_test.contains(line));
+        others.retain(|line| shared.contains(&name(line)) && !test_packages.contains(line));
         assert!(
             others.is_empty(),
             "{args:?}: give framework/harness/features all features of {others:?}"

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicU32, Ordering::Relaxed};
 
 use lab_harness::Approach;
-use lab_harness::random::wide::{self, Trial};
+use lab_harness::random::wide::{self, TrialKind};
 use lab_record::Outcome as Verdict;
 use lab_runner::TestRun;
 use lab_tests::{Submission, TESTS, Test};
@@ -61,7 +61,7 @@ fn run<const LOSSES: usize>() -> TestRun {
         .with_ctrler::<shardctrler::CtrlerServer, shardctrler::Clerk>()
         .with_shardkv::<shardkv::ShardKvServer, Losing<LOSSES>>();
     let test = TESTS.iter().find(|it| it.name == "4R::wide_world").expect("a test of the table");
-    let test = Test { scenario: |lab| wide::run_shards_as(lab, Trial::Scenes), ..*test };
+    let test = Test { scenario: |lab| wide::run_shards_as(lab, TrialKind::Schedules), ..*test };
     let test = test.with_approach(Approach::Random { trials: 15 });
     let run = run_test(&test, submission, &RunConfig::virtual_time(1));
     assert!(0 < LOST[LOSSES].load(Relaxed), "all groups must leave in some trial");

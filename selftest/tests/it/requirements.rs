@@ -21,7 +21,7 @@ struct Checks {
 }
 
 impl Checks {
-    fn of_battery() -> Self {
+    fn from_battery() -> Self {
         let breaches = Breach::all().filter_map(|it| Some((*it.rules.first()?, it.name())));
         let targeted =
             TESTS.iter().filter(|test| test.part.ends_with('X')).chain(lab_extensions::TESTS);
@@ -84,7 +84,7 @@ fn complaints(page: &str, checks: &Checks) -> Vec<String> {
 fn the_pages_require_what_the_battery_checks() {
     let guide = guide();
     assert_eq!(forms(&guide).len(), RULES.len(), "the rules that this test has read");
-    assert_eq!(complaints(&guide, &Checks::of_battery()), [""; 0]);
+    assert_eq!(complaints(&guide, &Checks::from_battery()), [""; 0]);
 }
 
 /// The complaints about a page with a requirement for C2, then `separator`, and then this rule.

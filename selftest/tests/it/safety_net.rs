@@ -32,15 +32,15 @@ impl Behaviour for LoopsForEver {
 struct StandsAgainForEver;
 
 #[allow(unconditional_recursion)]
-fn stand_for_election(term: u64) -> u64 {
-    black_box(stand_for_election(black_box(term + 1))) + 1
+fn start_election(term: u64) -> u64 {
+    black_box(start_election(black_box(term + 1))) + 1
 }
 
 impl Behaviour for StandsAgainForEver {
     fn make(_: Vec<ClientEnd>, _: usize, _: Arc<Persister>, _: Sender<ApplyMsg>) -> Self {
         thread::spawn(|| {
             thread::sleep(Duration::from_millis(100));
-            stand_for_election(1)
+            start_election(1)
         });
         Self
     }

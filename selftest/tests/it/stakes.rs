@@ -34,29 +34,29 @@ fn without_saves(test: Test) -> TestRun {
 }
 
 #[test]
-fn a_hazard_fails_the_aimed_tests_that_name_it_and_the_random_runs() {
-    let aimed = idle(&["K1"]).failing_for(&[Breach::UNSAVED_TERM]);
+fn a_latent_violation_fails_the_targeted_tests_that_name_it_and_the_random_runs() {
+    let targeted = idle(&["K1"]).failing_for(&[Breach::UNSAVED_TERM]);
     let random = idle(&["K1"]).with_approach(Approach::Random { trials: 1 });
-    for run in [aimed, random].map(without_saves) {
+    for run in [targeted, random].map(without_saves) {
         assert_eq!((run.verdict(), run.rule()), (Verdict::Fail, Some("P1")), "{}", run.text());
     }
 }
 
 #[test]
-fn an_aimed_test_that_names_no_breaches_fails_for_the_hazards_of_its_rules() {
+fn a_targeted_test_that_names_no_breaches_fails_for_the_latent_violations_of_its_rules() {
     assert_eq!(without_saves(idle(&["P1"])).verdict(), Verdict::Fail);
     assert_eq!(without_saves(idle(&["P1"]).failing_for(&[])).verdict(), Verdict::Pass);
     assert!(!idle(&["A2"]).fails_for(Breach::UNSAVED_ENTRIES), "A2 is only a hint of this hazard");
 }
 
 #[test]
-fn a_hazard_fails_no_classic_test() {
+fn a_latent_violation_fails_no_classic_test() {
     let run = without_saves(idle_then_restart(&["P1"]).with_approach(Approach::Classic));
     assert_eq!(run.verdict(), Verdict::Pass, "{}", run.text());
 }
 
 #[test]
-fn elsewhere_a_hazard_is_one_warning_that_names_a_test_which_it_fails() {
+fn elsewhere_a_latent_violation_is_one_warning_that_names_a_test_which_it_fails() {
     let passed = without_saves(idle_then_restart(&["K1"]));
     assert_eq!(passed.verdict(), Verdict::Pass, "{}", passed.text());
     let is_it = |note: &String| note.starts_with("warning: a server sends a term that it has not");
@@ -82,7 +82,7 @@ fn with_reference(scenario: fn(&Lab)) -> TestRun {
 }
 
 #[test]
-fn a_situation_that_no_seed_reaches_earns_nothing() {
+fn a_precondition_that_no_seed_reaches_earns_nothing() {
     let run = with_reference(|lab| lab.not_reached("a blue moon"));
     assert_eq!(run.verdict(), Verdict::Fail, "{}", run.text());
     assert_eq!(run.breach(), Some(Breach::NOT_REACHED));
@@ -90,7 +90,7 @@ fn a_situation_that_no_seed_reaches_earns_nothing() {
 }
 
 #[test]
-fn a_seed_that_misses_the_situation_costs_nothing() {
+fn a_seed_that_misses_the_precondition_costs_nothing() {
     let test = Test::new("2H::rare", "", &["E1"], |lab| {
         if lab.chance(500) {
             lab.not_reached("heads");
@@ -136,13 +136,13 @@ fn wasteful() -> Test {
 
 #[test]
 fn a_cost_fails_only_the_tests_that_name_it() {
-    for approach in [Approach::Classic, Approach::Aimed, Approach::Random { trials: 1 }] {
+    for approach in [Approach::Classic, Approach::Targeted, Approach::Random { trials: 1 }] {
         let test = wasteful().with_approach(approach).naming_costs();
         let passed = without_saves(test);
         assert_eq!(passed.verdict(), Verdict::Pass, "{}", passed.text());
         assert!(passed.text().contains("this can fail 4A::minimal_joins"), "{}", passed.text());
-        let aimed = test.failing_for(&[Breach::TOO_MANY_MOVES]);
-        assert_eq!(without_saves(aimed).verdict(), Verdict::Fail);
+        let targeted = test.failing_for(&[Breach::TOO_MANY_MOVES]);
+        assert_eq!(without_saves(targeted).verdict(), Verdict::Fail);
     }
 }
 

@@ -15,19 +15,19 @@ fn there_are_the_51_classic_tests() {
 /// Classic tests may miss a bug that breaks these rules, so each needs a targeted test.
 #[test]
 fn each_rule_that_classic_tests_may_miss_has_a_special_test() {
-    let aimed: BTreeSet<_> =
+    let targeted: BTreeSet<_> =
         TESTS.iter().filter(|test| test.part == "2X").flat_map(|test| test.rules).collect();
     for rule in [
         "A1", "A2", "A3", "A4", "A5", "A6", "A7", "C1", "C2", "C4", "C5", "C6", "C7", "E1", "E3",
         "E4", "E5", "E6", "E7", "E8", "E10", "E11", "E12", "L2", "L3", "L4", "L5", "N1", "N2",
         "N3", "N4", "N5", "N6", "N7", "N8", "N9", "P1", "P2", "R1", "R2", "S1", "S3", "S4", "S5",
     ] {
-        assert!(aimed.contains(&rule), "no test of part 2X tests {rule}");
+        assert!(targeted.contains(&rule), "no test of part 2X tests {rule}");
     }
 }
 
 #[test]
-fn each_rule_of_part_4_is_the_main_rule_of_an_aimed_test_or_a_challenge() {
+fn each_rule_of_part_4_is_the_main_rule_of_a_targeted_test_or_a_challenge() {
     let tests = || TESTS.iter().filter(|test| ["4X", "4C"].contains(&test.part));
     for rule in RULES.iter().filter(|rule| rule.id.starts_with(['G', 'M'])) {
         assert!(tests().any(|test| test.rules[0] == rule.id), "no test aims at {}", rule.id);

@@ -6,7 +6,7 @@ use std::path::Path;
 use crate::acts;
 
 /// Blocks in these languages are the contents of files. All others are commands or output.
-const OF_FILES: [&str; 5] = ["rust", "rust,ignore", "toml", "json", "csv"];
+const FILE_LANGUAGES: [&str; 5] = ["rust", "rust,ignore", "toml", "json", "csv"];
 
 pub(crate) fn project() -> &'static Path {
     Path::new(env!("CARGO_MANIFEST_DIR")).parent().expect("the workspace")
@@ -48,7 +48,7 @@ impl Block {
         let has_reason = self.mark.strip_prefix("not tested: ").is_some_and(|it| !it.is_empty());
         match self.act() {
             Some(act) if !acts::NAMES.contains(&act) => Some("there is no such act"),
-            None if !has_reason && !OF_FILES.contains(&self.language.as_str()) => {
+            None if !has_reason && !FILE_LANGUAGES.contains(&self.language.as_str()) => {
                 Some("write <!-- tested in ACT --> or <!-- not tested: REASON --> above it")
             }
             _ => None,

@@ -15,7 +15,7 @@ use rustix::process::{Pid, Signal, kill_process_group};
 const PATIENCE_S: &str = "1200";
 /// The prefixes of the variables that commands inherit, because they configure where crates come
 /// from. Cargo's other variables were set for this test, and are removed.
-const OF_THE_USER: [&str; 4] = ["CARGO_HOME", "CARGO_HTTP_", "CARGO_NET_", "CARGO_REGISTR"];
+const USER_VARIABLES: [&str; 4] = ["CARGO_HOME", "CARGO_HTTP_", "CARGO_NET_", "CARGO_REGISTR"];
 
 pub(crate) struct Shell {
     pub(crate) folder: PathBuf,
@@ -33,7 +33,7 @@ impl Shell {
         for (name, _) in std::env::vars_os() {
             let text = name.to_string_lossy();
             let is_setting = ["CARGO", "LAB_", "RUST_"].iter().any(|it| text.starts_with(it));
-            if is_setting && !OF_THE_USER.iter().any(|it| text.starts_with(it)) {
+            if is_setting && !USER_VARIABLES.iter().any(|it| text.starts_with(it)) {
                 command.env_remove(name);
             }
         }

@@ -1,13 +1,13 @@
 //! The table of the tests of lab 5, in the form of the main table. The grader compiles this file too.
 
 tests! {
-    "5A" aimed: [Raft] {
+    "5A" targeted: [Raft] {
         part_5a::quiet_return "servers that are cut off, and return" [Q1 Q2 Q4],
         part_5a::chain "the leader loses its link to one follower" [Q2 Q1],
         part_5a::hub "a leader that reaches only one follower" [Q4 Q2 Q1],
         part_5a::far_behind "elections between servers of different terms" [Q3 Q2 Q1],
     }
-    "5B" aimed: [Raft] {
+    "5B" targeted: [Raft] {
         part_5b::hand_over "leadership transfers" [T1 T2],
         part_5b::lost_target "the target of a transfer is cut off" [T2 T1],
         part_5b::first_read "reads at a new leader" [F1 F2],

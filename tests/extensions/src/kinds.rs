@@ -6,14 +6,14 @@ use lab_harness::{Approach, Test};
 
 /// A targeted test. The latent violations of lab 2 have their own tests, so they are only warnings
 /// here.
-pub(crate) const fn aimed(test: Test) -> Test {
+pub(crate) const fn targeted(test: Test) -> Test {
     test.failing_for(&[])
 }
 
 /// A targeted test that repeats its scenario many times, and so gets an hour of virtual time. Each
 /// of its waits has its own limit.
 pub(crate) const fn sweeping(test: Test) -> Test {
-    aimed(test).configured(|config| config.limits.virtual_time = Duration::from_secs(3600))
+    targeted(test).configured(|config| config.limits.virtual_time = Duration::from_secs(3600))
 }
 
 /// A randomized test under extreme parameters, whose trials can last for hours.

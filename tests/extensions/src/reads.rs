@@ -79,7 +79,8 @@ pub(crate) fn read_at_rivals(cluster: &Cluster, commit_time: Duration) -> Repeat
     let mut served = None;
     Repeating::start(usize::MAX, move || {
         cluster.wait_for_occasion(Occasion::NewLeader, None, Duration::from_millis(500));
-        let mut leaders = Vec::from_iter(cluster.all().filter_map(|it| Tenure::of(&cluster, it)));
+        let mut leaders =
+            Vec::from_iter(cluster.all().filter_map(|it| Tenure::observe(&cluster, it)));
         leaders.sort_by_key(|tenure| tenure.term);
         let Some(latest) = leaders.pop() else { return };
         // A replaced leader may claim to lead for a long time, so act only once for each new
@@ -128,8 +129,8 @@ pub(crate) fn check_reads_finish(cluster: &Cluster, limit: Duration) {
     let tenure = Tenure::latest(cluster);
     let (leader, index) = read_at_leader(cluster, limit);
     let at_follower = |server| Some((server, cluster.confirm_read(server)?.ok()?));
-    let of_followers = cluster.all_but(leader).into_iter().filter_map(at_follower);
-    for (server, index) in [(leader, index)].into_iter().chain(of_followers) {
+    let at_followers = cluster.all_but(leader).into_iter().filter_map(at_follower);
+    for (server, index) in [(leader, index)].into_iter().chain(at_followers) {
         let applied = || cluster.applied().last_applied(server);
         // The index may be that of an entry which is lost with its leader.
         let is_excused = || !tenure.is_some_and(|it| it.holds(cluster));

@@ -18,7 +18,7 @@ pub(crate) struct Tenure {
 
 impl Tenure {
     /// The tenure of `leader`, or `None` if that server does not claim to lead.
-    pub(crate) fn of(cluster: &Cluster, leader: usize) -> Option<Self> {
+    pub(crate) fn observe(cluster: &Cluster, leader: usize) -> Option<Self> {
         let state = cluster.state(leader)?;
         state.is_leader.then_some(Self { leader, term: state.term })
     }
@@ -27,7 +27,7 @@ impl Tenure {
     pub(crate) fn latest(cluster: &Cluster) -> Option<Self> {
         cluster
             .all()
-            .filter_map(|server| Self::of(cluster, server))
+            .filter_map(|server| Self::observe(cluster, server))
             .max_by_key(|tenure| tenure.term)
     }
 

@@ -143,8 +143,8 @@ pub(crate) fn up_to_date(lab: &Lab) {
             }
         }
         let longer = EntryId { index: last.index + 1, ..last };
-        let of_later_term = EntryId { index: 1, term: last.term + 1 };
-        for (later, log) in (1..).zip([last, longer, of_later_term]) {
+        let later_entry = EntryId { index: 1, term: last.term + 1 };
+        for (later, log) in (1..).zip([last, longer, later_entry]) {
             script.must_grant(term + later * TERMS_APART, candidate, log)?;
         }
         Ok(())

@@ -33,9 +33,9 @@ pub(crate) fn one_partition(lab: &Lab) {
     let mut majority: Vec<_> = cluster.all().filter(|server| *server != leader).collect();
     let minority = [majority.split_off(cluster.quorum().size()), vec![leader]].concat();
     cluster.divide(&[&majority, &minority]);
-    let mut of_majority = cluster.client(&majority);
-    of_majority.put("1", "14");
-    of_majority.check_value("1", "14");
+    let mut majority_client = cluster.client(&majority);
+    majority_client.put("1", "14");
+    majority_client.check_value("1", "14");
 
     // The minority completes nothing.
     let put = Background::start(cluster.client(&minority), "the put", |client| {
@@ -47,9 +47,9 @@ pub(crate) fn one_partition(lab: &Lab) {
     let why = "it reaches two servers of five";
     put.check_waits(TIMEOUT, why);
     get.check_waits(Duration::ZERO, why);
-    of_majority.check_value("1", "14");
-    of_majority.put("1", "16");
-    of_majority.check_value("1", "16");
+    majority_client.check_value("1", "14");
+    majority_client.put("1", "16");
+    majority_client.check_value("1", "16");
 
     // The operations end after healing.
     cluster.connect_all();

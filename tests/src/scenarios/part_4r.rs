@@ -224,27 +224,27 @@ pub(crate) fn whole_system(lab: &Lab) {
     };
     let clients = workload.start(random, &stop, || cluster.client());
     let numbers = clients.iter().map(|it| it.client).collect();
-    let mut of_groups = ShardNemesis::new(&cluster, numbers, workload.keys());
-    let mut of_ctrler = Nemesis::new(&ctrler);
+    let mut group_nemesis = ShardNemesis::new(&cluster, numbers, workload.keys());
+    let mut ctrler_nemesis = Nemesis::new(&ctrler);
     cluster.sleep_ms(2000);
     if lab.supports(Capability::ProgressInPartitions) {
         for (step, other) in steps.iter().zip(&plan.steps).take_while(|_| now() < FAULTS_END) {
-            of_groups.take(step);
-            of_ctrler.take(other, |_, _| {});
+            group_nemesis.take(step);
+            ctrler_nemesis.take(other, |_, _| {});
         }
     } else {
         // A constructor may wait for the controller, so that has no fault while servers restart.
         steps.retain(|step| !step.cuts_off_controller());
         for step in steps.iter().take_while(|_| now() < FAULTS_END * 2 / 3) {
-            of_groups.take(step);
+            group_nemesis.take(step);
         }
-        of_groups.heal();
+        group_nemesis.heal();
         for step in plan.steps.iter().take_while(|_| now() < FAULTS_END) {
-            of_ctrler.take(step, |_, _| {});
+            ctrler_nemesis.take(step, |_, _| {});
         }
     }
-    of_groups.heal();
-    of_ctrler.heal();
+    group_nemesis.heal();
+    ctrler_nemesis.heal();
     stop.set();
     changes.join().expect("a client ends");
     ctrler.check_configs();

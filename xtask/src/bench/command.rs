@@ -48,7 +48,7 @@ pub(crate) struct Args {
 }
 
 impl Args {
-    pub(crate) fn of(group: &str) -> Self {
+    pub(crate) fn for_group(group: &str) -> Self {
         Args { steps: vec![group.to_owned()], baseline: BASELINE.to_owned() }
     }
 
@@ -70,5 +70,5 @@ impl Args {
 /// Runs a group of benchmarks for a release. A missed target is printed, but does not fail the
 /// release.
 pub(crate) fn publish(sh: &Shell, group: &str, figures: &mut Figures) -> Result<()> {
-    Args::of(group).measure(sh, figures).map(drop)
+    Args::for_group(group).measure(sh, figures).map(drop)
 }

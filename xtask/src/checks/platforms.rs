@@ -39,13 +39,13 @@ impl Compiler {
         Ok(Compiler { sh, bin, target_dir })
     }
 
-    fn of_debian(sh: &Shell) -> Result<Self> {
+    fn from_debian(sh: &Shell) -> Result<Self> {
         Toolset::Platforms.require(sh)?;
         Compiler::new(sh, Path::new("/usr"), "debian")
     }
 
     /// The compiler from conda-forge, which has prebuilt standard libraries for macOS and MSVC.
-    fn of_conda(sh: &Shell) -> Result<Self> {
+    fn from_conda(sh: &Shell) -> Result<Self> {
         Toolset::Platforms.require_only(sh, &[CROSS_RUST])?;
         let compiler = Compiler::new(sh, &CROSS_RUST.prefix(), "conda")?;
         compiler.sh.set_var("CARGO_TARGET_X86_64_UNKNOWN_LINUX_GNU_LINKER", "cc");
@@ -76,7 +76,7 @@ impl Compiler {
 }
 
 pub(crate) fn aarch64(sh: &Shell) -> Result<()> {
-    let compiler = Compiler::of_debian(sh)?;
+    let compiler = Compiler::from_debian(sh)?;
     compiler.sh.set_var("CARGO_TARGET_AARCH64_UNKNOWN_LINUX_GNU_LINKER", "aarch64-linux-gnu-gcc");
     let test = "test --target aarch64-unknown-linux-gnu";
     compiler.compare_battery(sh, test)?;
@@ -86,7 +86,7 @@ pub(crate) fn aarch64(sh: &Shell) -> Result<()> {
 }
 
 pub(crate) fn windows(sh: &Shell) -> Result<()> {
-    let compiler = Compiler::of_debian(sh)?;
+    let compiler = Compiler::from_debian(sh)?;
     let dlls = sh.create_dir(compiler.target_dir.join("wine"))?;
     cmd!(sh, "x86_64-w64-mingw32-gcc -shared -o {dlls}/bcryptprimitives.dll -x c - -ladvapi32")
         .stdin(PROCESS_PRNG)
@@ -106,11 +106,11 @@ pub(crate) fn windows(sh: &Shell) -> Result<()> {
 
 pub(crate) fn msvc(sh: &Shell) -> Result<()> {
     let check = "check --target x86_64-pc-windows-msvc -p lab-tests -p labrt --all-targets";
-    Ok(Compiler::of_conda(sh)?.cargo(check).arg("--keep-going").run()?)
+    Ok(Compiler::from_conda(sh)?.cargo(check).arg("--keep-going").run()?)
 }
 
 pub(crate) fn macos(sh: &Shell) -> Result<()> {
-    let compiler = Compiler::of_conda(sh)?;
+    let compiler = Compiler::from_conda(sh)?;
     compiler.cargo("check --workspace --all-targets --keep-going --target").arg(APPLE).run()?;
     link_for_macos(sh, &compiler)?;
     // These tests are built as usual, and compile their examples for macOS.

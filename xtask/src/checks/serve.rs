@@ -73,9 +73,12 @@ pub(crate) fn buggy(sh: &Shell, figures: &mut Figures) -> Result<()> {
     table.push(counts.row("a service without a request table", &repeated));
     figures.table("cluster-buggy", table);
 
-    let of_skeleton = run_check(&hand_out(sh)?, &[], 1)?;
-    find("not implemented yet", &of_skeleton)?;
-    ensure!(!of_skeleton.contains("at framework/serve/src/"), "the backtrace has frames of serve");
+    let skeleton_output = run_check(&hand_out(sh)?, &[], 1)?;
+    find("not implemented yet", &skeleton_output)?;
+    ensure!(
+        !skeleton_output.contains("at framework/serve/src/"),
+        "the backtrace has frames of serve"
+    );
     Ok(())
 }
 

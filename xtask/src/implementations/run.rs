@@ -41,7 +41,7 @@ impl Tally {
         self.runs - self.passed - self.inconclusive
     }
 
-    fn of_stress(name: String, log: &StressLog) -> Self {
+    fn from_stress(name: String, log: &StressLog) -> Self {
         Tally {
             name,
             runs: log.run_count(),
@@ -52,7 +52,7 @@ impl Tally {
 
     /// Counts the runs in a `grading.json`. A test without runs, as in a crate that does not
     /// compile, counts as one failed run.
-    fn of_grading(name: String, grading: &Value) -> Self {
+    fn from_grading(name: String, grading: &Value) -> Self {
         let mut tally = Tally { name, ..Tally::default() };
         for test in items(grading, "parts").iter().flat_map(|part| items(part, "tests")) {
             let runs = items(test, "runs");
@@ -95,7 +95,7 @@ fn grade(sh: &Shell, names: &[&str], tests: &[String], effort: &Effort<'_>) -> R
         .run_expecting(VERDICTS)?;
     let tally = |name: &&str| {
         let grading = read_json(sh, folder.join(format!("results/solution-{name}/grading.json")))?;
-        Ok(Tally::of_grading((*name).to_owned(), &grading))
+        Ok(Tally::from_grading((*name).to_owned(), &grading))
     };
     names.iter().map(tally).collect()
 }
@@ -127,7 +127,7 @@ pub(super) fn stress(
     let log = format!("{}/{}-{inputs:08x}", effort.folder, configuration.name());
     let stress = stress.args(["--out", &log, "--resume", "--battery"]).arg(battery);
     let output = stress.read_expecting(VERDICTS)?;
-    let tally = Tally::of_stress(configuration.name(), &StressLog::read(sh, &log)?);
+    let tally = Tally::from_stress(configuration.name(), &StressLog::read(sh, &log)?);
     if tally.passed < tally.runs {
         println!("{output}");
     }
@@ -160,7 +160,7 @@ mod tests {
     fn a_test_without_runs_has_not_passed() {
         let failed = |runs| {
             let grading = json!({ "parts": [{ "tests": [{ "runs": runs }] }] });
-            Tally::of_grading(String::new(), &grading).failed()
+            Tally::from_grading(String::new(), &grading).failed()
         };
         assert_eq!(failed(json!([{ "verdict": "pass" }, { "verdict": "inconclusive" }])), 0);
         assert_eq!(failed(json!([{ "verdict": "aborted" }, { "verdict": "fail" }])), 2);

@@ -85,7 +85,7 @@ pub(super) const STEPS: &[Step] = &[
         bench::publish(sh, "search", &mut Figures::default())
     }),
     measure("bench::lab5", "grading lab 5 costs no more than lab 2", |sh, figures| {
-        bench::Args::of("lab5").run(sh, figures)
+        bench::Args::for_group("lab5").run(sh, figures)
     }),
     measure("bench::checker", "linearizability", |sh, it| bench::publish(sh, "checker", it)),
     measure("bench::serve", "real servers", |sh, it| bench::publish(sh, "serve", it)),

@@ -116,9 +116,9 @@ impl Inventory {
     fn named(&self, name: &str) -> Result<Selection> {
         let lab = name.strip_prefix("lab").and_then(|it| it.parse().ok());
         let selection = match lab {
-            Some(lab) => self.of_lab(lab),
-            None if self.catalogue.breaks.iter().any(|it| it.rule() == name) => self.of_rule(name),
-            None => self.of_group_or_item(name),
+            Some(lab) => self.by_lab(lab),
+            None if self.catalogue.breaks.iter().any(|it| it.rule() == name) => self.by_rule(name),
+            None => self.by_group_or_item(name),
         };
         ensure!(
             !selection.items.is_empty(),
@@ -136,7 +136,7 @@ impl Inventory {
         selection
     }
 
-    fn of_group_or_item(&self, name: &str) -> Selection {
+    fn by_group_or_item(&self, name: &str) -> Selection {
         let mut selection = self.all();
         selection.items.retain(|(kind, item)| {
             [kind.group(), item, family(item)].contains(&name)
@@ -148,7 +148,7 @@ impl Inventory {
         selection
     }
 
-    fn of_lab(&self, lab: u32) -> Selection {
+    fn by_lab(&self, lab: u32) -> Selection {
         let is_in_lab = |part_or_test: &str| part_or_test.starts_with(&lab.to_string());
         let mut selection = self.buggy(|name| Letter::of(name).is_some_and(|it| it.lab == lab));
         // The mutants of some witnesses are not in the catalogue, and their names contain no rule.
@@ -165,7 +165,7 @@ impl Inventory {
     /// Selects a rule's mutants and witnesses, and the correct code to compare them with. The
     /// mutants determine which tests and which variants run. Libraries are left out, because their
     /// builds take minutes.
-    fn of_rule(&self, rule: &str) -> Selection {
+    fn by_rule(&self, rule: &str) -> Selection {
         let mut selection = self.buggy(|name| rule_of(name) == rule);
         let mutants = self.catalogue.mutants().filter(|(of, _)| of.rule() == rule);
         let mutants = Vec::from_iter(mutants.map(|(_, mutant)| mutant));
@@ -287,7 +287,7 @@ mod tests {
     fn no_rule_is_validated_without_correct_code() -> Result<()> {
         let inventory = Inventory::read(&crate::shell::new()?)?;
         for rule in BTreeSet::from_iter(inventory.catalogue.mutants().map(|(of, _)| of.rule())) {
-            let items = inventory.of_rule(rule).items;
+            let items = inventory.by_rule(rule).items;
             assert!(
                 items.iter().any(|it| matches!(it.0, Kind::Variant | Kind::OtherRaft)),
                 "{rule}"

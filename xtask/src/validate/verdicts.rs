@@ -37,8 +37,8 @@ impl Verdicts {
     }
 
     pub(super) fn summarise(&self, figures: &mut Figures) {
-        figures.table("mutants", self.of_mutants());
-        figures.table("correct-code", self.of_correct_code());
+        figures.table("mutants", self.mutant_table());
+        figures.table("correct-code", self.correct_code_table());
         if !(self.mutants.is_empty() || self.variants.is_empty() || self.other_rafts.is_empty()) {
             figures.table("headline", self.headline());
         }
@@ -51,7 +51,7 @@ impl Verdicts {
         }
     }
 
-    fn of_mutants(&self) -> Table {
+    fn mutant_table(&self) -> Table {
         let mut table = Table::new(&[
             "rules",
             "mutants",
@@ -85,7 +85,7 @@ impl Verdicts {
         table
     }
 
-    fn of_correct_code(&self) -> Table {
+    fn correct_code_table(&self) -> Table {
         let mut table = Table::new(&["correct code", "runs", "failed", "without a verdict"]);
         let mut add = |title: String, tallies: &[Tally]| {
             let sum = |of: fn(&Tally) -> usize| tallies.iter().map(of).sum::<usize>().to_string();
@@ -190,10 +190,10 @@ mod tests {
     #[test]
     fn the_tables_have_the_counts() {
         let mut verdicts = right();
-        let mutants = verdicts.of_mutants().to_string();
+        let mutants = verdicts.mutant_table().to_string();
         assert!(mutants.contains("| lab 1 | 1 | 1 | 1 | 0 | 0 |\n| lab 2 | 1 | 1 | 0 | 1 | 0 |"));
         assert!(mutants.contains("| all | 2 | 2 | 1 | 1 | 0 |"), "{mutants}");
-        assert!(verdicts.of_correct_code().to_string().contains("| `timers` | 9 | 0 | 0 |"));
+        assert!(verdicts.correct_code_table().to_string().contains("| `timers` | 9 | 0 | 0 |"));
         verdicts.mutants[0].caught = 0;
         assert!(verdicts.headline().to_string().contains("caught | 1 of 2 |"));
     }

@@ -17,16 +17,16 @@ pub(crate) struct Client {
 /// Returns the process that all clients of a run share, as in MIT's tests. Many clerks take their
 /// IDs from a global counter, which would repeat in separate processes.
 fn process_of_clients() -> Arc<Process> {
-    static OF_RUN: Mutex<(u64, Weak<Process>)> = Mutex::new((0, Weak::new()));
+    static SHARED_BY_RUN: Mutex<(u64, Weak<Process>)> = Mutex::new((0, Weak::new()));
     let existing = || {
-        let (run, process) = &*OF_RUN.lock();
+        let (run, process) = &*SHARED_BY_RUN.lock();
         if *run == engine().id { process.upgrade() } else { None }
     };
     existing().unwrap_or_else(|| {
         let new = Process::boot(Arc::default());
         // If a Go `init` function takes a lock, another client may have booted a process meanwhile.
         let process = existing().unwrap_or(new);
-        *OF_RUN.lock() = (engine().id, Arc::downgrade(&process));
+        *SHARED_BY_RUN.lock() = (engine().id, Arc::downgrade(&process));
         process
     })
 }
@@ -40,7 +40,7 @@ impl Client {
     /// client's first handle.
     pub(super) fn new(constructor: Call, arguments: impl FnOnce(&Process) -> Values) -> Self {
         // A server's own clerk runs in that server's process, so that both crash together.
-        let process = Process::of_caller().unwrap_or_else(process_of_clients);
+        let process = Process::for_caller().unwrap_or_else(process_of_clients);
         let arguments = arguments(&process);
         // Some clerks take the current microsecond as their ID, so the delay differs between
         // clients.

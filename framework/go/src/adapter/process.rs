@@ -81,7 +81,7 @@ impl Process {
     }
 
     /// The process on the caller's machine, if that has one.
-    pub(super) fn of_caller() -> Option<Arc<Self>> {
+    pub(super) fn for_caller() -> Option<Arc<Self>> {
         PROCESSES.lock().get(&(engine().id, Machine::current()?.id()))?.upgrade()
     }
 

@@ -40,7 +40,7 @@ impl Server {
     pub(crate) fn applied(&self) -> impl Iterator<Item = ApplyMsg> + Send + use<> {
         let process = self.process.clone();
         std::iter::from_fn(move || {
-            process.apply_receivers.note_caller();
+            process.apply_receivers.record_caller();
             let mut message = process.call(Call::Receive, Values::default());
             let data = message.take_bytes(0);
             match message.numbers[..] {

@@ -133,7 +133,7 @@ fn run_one(
     })?;
     if let Some(FailedRun { failure, .. }) = tally.lock().add(test, seed, result) {
         let title = solution.wording(test).text(&report::title(failure));
-        let finding = format!("{}: {title}", Severity::of(test, failure).label());
+        let finding = format!("{}: {title}", Severity::new(test, failure).label());
         progress
             .interject(labelled("failed", [solution.cli.replay_command(test.name, seed), finding]));
     }

@@ -70,7 +70,7 @@ pub(super) fn run(solution: &Solution<'_>, seed: u64) -> Result<u8, Error> {
     }
     written.iter().for_each(|(_, file)| say(format!("picture {}", file.display())));
     say(format!("version event hash {hash}"));
-    Ok(finding.failure.as_ref().map_or(PASSED, |it| Severity::of(test, it).exit_code()))
+    Ok(finding.failure.as_ref().map_or(PASSED, |it| Severity::new(test, it).exit_code()))
 }
 
 /// Lists the solution's print output in full, because the columns of a trace cut long lines.

@@ -28,13 +28,15 @@ pub(super) fn infer(
 ) -> Option<Source> {
     let mut accepting = BTreeSet::new();
     let mut refusing = BTreeSet::new();
-    let mut of_duplicates = BTreeSet::new();
+    let mut duplicate_statuses = BTreeSet::new();
     for sample in run.samples.iter().filter(|it| it.method == method.name) {
         let Some(value) = value_in(sample, field) else { continue };
         match run.expected(role, sample, method, Numbering::Applied) {
             Some(expected) if expected.contains(&1) => accepting.insert(value),
             Some(_) => refusing.insert(value),
-            None if sample.repetition == Some(Repetition::Duplicate) => of_duplicates.insert(value),
+            None if sample.repetition == Some(Repetition::Duplicate) => {
+                duplicate_statuses.insert(value)
+            }
             None => continue,
         };
     }
@@ -47,7 +49,7 @@ pub(super) fn infer(
         return None;
     }
     // A heartbeat, or an entry that the follower has already, may get a code of its own.
-    accepting.extend(of_duplicates.difference(&refusing).cloned());
+    accepting.extend(duplicate_statuses.difference(&refusing).cloned());
     let mut codes: Vec<Code> =
         accepting.iter().map(|value| code_for(value, field)).collect::<Option<_>>()?;
     // A bug may have ended the run before any refusal. Then only the names of the codes can decide.

@@ -66,7 +66,7 @@ mod tests {
             let hint = Hint { id: Some(id.to_owned()), rule: None, words: message.to_owned() };
             let text =
                 Wording { mapping: &Mapping::default(), package: Package::Raft }.text(in_go(&hint));
-            let of_rust = [
+            let rust_terms = [
                 "_",
                 ".len()",
                 "&mut",
@@ -78,7 +78,7 @@ mod tests {
                 "HashMap",
                 "guard",
             ];
-            assert_eq!(of_rust.into_iter().find(|it| text.contains(it)), None, "{id}: {text}");
+            assert_eq!(rust_terms.into_iter().find(|it| text.contains(it)), None, "{id}: {text}");
         }
     }
 

@@ -13,16 +13,16 @@ pub(super) fn lab_only(test: &Test, failure: &Failure) -> Option<LabOnly> {
     if !failure.outcome.is_failure() {
         return None;
     }
-    let of_parameters = failure.parameters.iter().map(|it| of_parameter(it, failure));
-    let others = [of_test(test, failure), of_faults(failure), of_violation(failure)];
-    of_parameters.chain(others).flatten().min()
+    let parameters = failure.parameters.iter().map(|it| from_parameter(it, failure));
+    let others = [from_test(test, failure), from_faults(failure), from_violation(failure)];
+    parameters.chain(others).flatten().min()
 }
 
-fn of_test(test: &Test, failure: &Failure) -> Option<LabOnly> {
+fn from_test(test: &Test, failure: &Failure) -> Option<LabOnly> {
     let requirement = test.lab_only?;
-    let breach = Breach::of_failure(failure);
+    let breach = Breach::from_failure(failure);
     let explains = match requirement {
-        // An aborted run may not have reported its parameters. `of_parameter` judges the failures
+        // An aborted run may not have reported its parameters. `from_parameter` judges the failures
         // that have them.
         LabOnly::ExtremeParameters => {
             failure.outcome == Outcome::Aborted || failure.kind == Some(FailureKind::MemoryLimit)
@@ -37,14 +37,14 @@ fn of_test(test: &Test, failure: &Failure) -> Option<LabOnly> {
     explains.then_some(requirement)
 }
 
-fn of_parameter(parameter: &Parameter, failure: &Failure) -> Option<LabOnly> {
+fn from_parameter(parameter: &Parameter, failure: &Failure) -> Option<LabOnly> {
     let requirement = dimensions::lab_only(&parameter.name, parameter.value)?;
     let explains = match requirement {
         LabOnly::ExtremeParameters => {
             // A long round trip counts even if shrinking has not proved it necessary: without the
             // slow network, the run may fail for another reason.
             let is_cause = parameter.is_needed || parameter.name == dimensions::ROUND_TRIP.name;
-            is_cause && Breach::of_failure(failure).is_some_and(|it| !it.is_safety())
+            is_cause && Breach::from_failure(failure).is_some_and(|it| !it.is_safety())
         }
         // Late snapshots also change the timing, which can expose any other bug.
         LabOnly::OldSnapshotIndex => {
@@ -61,9 +61,9 @@ fn panics_in_snapshot(failure: &Failure) -> bool {
     functions.any(|function| function.ends_with(").Snapshot"))
 }
 
-fn of_faults(failure: &Failure) -> Option<LabOnly> {
-    let requirement = failure.faults.iter().copied().find_map(LabOnly::of_fault)?;
-    let breach = Breach::of_failure(failure)?;
+fn from_faults(failure: &Failure) -> Option<LabOnly> {
+    let requirement = failure.faults.iter().copied().find_map(LabOnly::from_fault)?;
+    let breach = Breach::from_failure(failure)?;
     // An earlier violation with facts is a latent violation, because a deviation has no facts. Such
     // a violation in Raft can explain a lost write, but not a write that is applied twice.
     let may_be_of_raft =
@@ -72,9 +72,9 @@ fn of_faults(failure: &Failure) -> Option<LabOnly> {
     (is_about_duplicates && !may_be_of_raft).then_some(requirement)
 }
 
-fn of_violation(failure: &Failure) -> Option<LabOnly> {
+fn from_violation(failure: &Failure) -> Option<LabOnly> {
     let minor = failure.minor.as_ref().map(|it| it.kind);
-    let breach = Breach::of_failure(failure)?;
+    let breach = Breach::from_failure(failure)?;
     // A follower that only lags until the next command has a violation that is otherwise harm.
     if minor == Some(MinorKind::Limit) && breach.is_harm() {
         return Some(LabOnly::Limit);

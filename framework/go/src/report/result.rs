@@ -109,11 +109,12 @@ fn print_skipped(tally: &Tally) {
         for test in tests {
             let Some(why) = reason(tally, test) else { continue };
             let is_skipped = |other: &Test| reason(tally, other) == Some(why);
-            let of_package = || tests.iter().filter(|other| package_of(other) == package_of(test));
+            let same_package =
+                || tests.iter().filter(|other| package_of(other) == package_of(test));
             let name = if tests.iter().all(is_skipped) {
                 test.part.to_owned()
-            } else if NAMES_MAX < of_package().count() && of_package().all(is_skipped) {
-                format!("{} tests of {}", of_package().count(), test.part)
+            } else if NAMES_MAX < same_package().count() && same_package().all(is_skipped) {
+                format!("{} tests of {}", same_package().count(), test.part)
             } else {
                 test.name.to_owned()
             };

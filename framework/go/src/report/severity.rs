@@ -21,13 +21,13 @@ pub(crate) enum Severity {
 }
 
 impl Severity {
-    pub(crate) fn of(test: &Test, failure: &Failure) -> Self {
+    pub(crate) fn new(test: &Test, failure: &Failure) -> Self {
         match failure.outcome {
             Outcome::FrameworkError => Self::FrameworkError,
             // A wrong answer or a panic is a bug in any test.
             _ if test.part == "4C" && !failure.is_safety => Self::Challenge,
             Outcome::Inconclusive => Self::Inconclusive,
-            _ if Breach::of_failure(failure) == Some(Breach::NOT_REACHED) => Self::Inconclusive,
+            _ if Breach::from_failure(failure) == Some(Breach::NOT_REACHED) => Self::Inconclusive,
             _ if lab_only(test, failure).is_some() => Self::LabOnly,
             _ if failure.minor.is_some() => Self::Risk,
             _ => Self::Bug,
@@ -81,7 +81,7 @@ mod tests {
         let test = TESTS.iter().find(|test| test.part == "4C").expect("a challenge");
         let severity = |breach: Breach| {
             let failure = Failure::new("", Outcome::Fail, "").with_kind(breach.kind());
-            Severity::of(test, &Failure { is_safety: breach.is_safety(), ..failure })
+            Severity::new(test, &Failure { is_safety: breach.is_safety(), ..failure })
         };
         assert_eq!(severity(Breach::SHARD_KEPT), Severity::Challenge);
         assert_eq!(severity(Breach::APPEND_LOST), Severity::Bug);
@@ -91,7 +91,7 @@ mod tests {
     fn a_missed_precondition_is_neither_a_pass_nor_a_bug() {
         let exit_code = |breach: Breach| {
             let failure = Failure::new("", Outcome::Fail, "").with_kind(breach.kind());
-            Severity::of(&TESTS[0], &failure).exit_code()
+            Severity::new(&TESTS[0], &failure).exit_code()
         };
         assert_eq!(exit_code(Breach::NOT_REACHED), INCONCLUSIVE);
         assert_eq!(exit_code(Breach::NO_LEADER), FAILED);

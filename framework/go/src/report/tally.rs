@@ -136,7 +136,7 @@ impl Tally {
         };
         let line = failure.facts.first().and_then(|it| it.source.clone());
         let way = (
-            Severity::of(test, &failure),
+            Severity::new(test, &failure),
             test.name,
             failure.kind.clone(),
             line.or(failure.rule().map(str::to_owned)),

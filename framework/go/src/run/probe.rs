@@ -35,8 +35,8 @@ pub(super) fn observe(has_snapshots: bool) -> Observations {
         let mut config = RunConfig::virtual_time(seed);
         config.limits.virtual_time = Duration::from_secs(60);
         config.limits.steps = 3_000_000;
-        let of_run = probe.clone();
-        let outcome = labrt_host::run(&config, move || of_run.run());
+        let shared_probe = probe.clone();
+        let outcome = labrt_host::run(&config, move || shared_probe.run());
         probe.servers.lock().clear();
         let observed = std::mem::take(&mut *probe.observed.lock());
         if let Ok(Some(())) = outcome.result {

@@ -83,7 +83,7 @@ fn unknown_name(word: &str, edition: Edition) -> String {
     }
     let (part, name) = word.split_once("::").unwrap_or(("", word));
     let bare = |test: &Test| test.name.rsplit(':').next().unwrap_or_default();
-    let of_part =
+    let in_part =
         Vec::from_iter(TESTS.iter().filter(|it| it.part.eq_ignore_ascii_case(part)).map(bare));
     // MIT's names have the form `TestBackup2B`.
     let similarity = |test: &Test| {
@@ -93,8 +93,8 @@ fn unknown_name(word: &str, edition: Edition) -> String {
         )
     };
     let nearest = TESTS.iter().max_by(|a, b| similarity(a).total_cmp(&similarity(b)));
-    if !of_part.is_empty() {
-        lines.push(format!("part {part} has {}", of_part.join(", ")));
+    if !in_part.is_empty() {
+        lines.push(format!("part {part} has {}", in_part.join(", ")));
     } else if let Some(test) = nearest.filter(|it| 0.5 < similarity(it)) {
         lines.push(format!("the nearest test is {}", test.name));
     }

@@ -129,7 +129,7 @@ impl Subject {
         let mut finding = match Record::parse(&output.stdout, order) {
             Ok(record) => record.finding,
             Err(_) if interrupt::was_received() => return Ok(RunResult::Interrupted),
-            Err(_) => Finding::not_passed(of_dead_worker(&order.test, &output)),
+            Err(_) => Finding::not_passed(dead_worker_failure(&order.test, &output)),
         };
         if let Some(failure) = finding.failure.as_ref().filter(|it| may_lack_addresses(it)) {
             let facts = failure.facts.iter().map(|fact| fact.words.trim());
@@ -149,7 +149,7 @@ impl Subject {
         if let Some(failure) = &mut finding.failure {
             // Quoting finds the function around each line, which helps to tell causes apart.
             failure.quote(|file| self.spec.description.read_source(file));
-            let breach = Breach::of_failure(failure);
+            let breach = Breach::from_failure(failure);
             // A test may also wait in vain for a message that it cannot recognise.
             let has_missed_message = breach == Some(Breach::NOT_REACHED)
                 && package_of(test).has_raft()
@@ -200,8 +200,8 @@ fn own_failure(test: &str) -> Failure {
 }
 
 /// The failure for a worker that has ended without a record.
-fn of_dead_worker(test: &str, output: &Output) -> Failure {
-    let stuck = labrt_host::FailureKind::Stuck.title();
+fn dead_worker_failure(test: &str, output: &Output) -> Failure {
+    let stuck = labrt_host::RunErrorKind::Stuck.title();
     if let Some(line) =
         String::from_utf8_lossy(&output.stderr).lines().find(|it| it.contains(stuck))
     {

@@ -55,7 +55,7 @@ fn put_state(mut caller: Caller<'_>, text: u32, length: u32) -> Result<()> {
         _ => Err(Undescribed::TooLong),
     };
     if let Some(engine) = dispatch::engine() {
-        engine.tell_state(description);
+        engine.deliver_state(description);
     }
     Ok(())
 }

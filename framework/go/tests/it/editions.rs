@@ -83,14 +83,14 @@ fn a_limit_is_a_bug_only_since_the_edition_that_tests_it() {
         let pause = "Start(command interface{}) (int, int, bool) {";
         solution.edit(pause, &format!("{pause} time.Sleep(45 * time.Millisecond)"))
     };
-    let of_2020 = || {
+    let edition_2020 = || {
         with_old_persister()
             .edit(") Snapshot(", ") Discard(")
             .edit("consensus.Snapshot(", "consensus.Discard(")
     };
     slow(Solution::correct()).run("3A::speed").exits(1).says("Bugs with observable harm");
-    slow(of_2020()).run("3A::speed").exits(0).says("a test that your edition does not have");
-    of_2020().edit("+= op.Value", "= op.Value").run("3A::speed").exits(1);
+    slow(edition_2020()).run("3A::speed").exits(0).says("a test that your edition does not have");
+    edition_2020().edit("+= op.Value", "= op.Value").run("3A::speed").exits(1);
 }
 
 #[test]

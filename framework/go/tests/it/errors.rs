@@ -82,7 +82,7 @@ fn a_limited_address_space_gives_the_same_run() {
 
 #[test]
 fn a_run_that_exceeds_the_address_space_names_that_limit() {
-    let greedy = Solution::of_lab_1()
+    let greedy = Solution::lab_1()
         .with("kvsrv1/ballast.go", "package kvsrv\nvar ballast = make([]byte, 200<<20)")
         .edit("kv.mu.Lock()", "kv.mu.Lock(); ballast[0]++");
     greedy.run("1A::one_client").passes();

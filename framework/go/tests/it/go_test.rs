@@ -3,9 +3,9 @@
 use crate::solution::Solution;
 
 /// A solution whose vote request has one more field, and whose handler begins with `statement`.
-fn with_field(of_type: &str, value: &str, statement: &str) -> Solution {
+fn with_field(field_type: &str, value: &str, statement: &str) -> Solution {
     Solution::correct()
-        .edit("VoteArgs struct{", &format!("VoteArgs struct{{ Extra {of_type};"))
+        .edit("VoteArgs struct{", &format!("VoteArgs struct{{ Extra {field_type};"))
         .edit("VoteArgs{rf.", &format!("VoteArgs{{{value}, rf."))
         .edit("*VoteReply) {", &format!("*VoteReply) {{ {statement}"))
 }
@@ -19,7 +19,7 @@ fn a_pointer_to_zero_arrives_as_nil() {
 
 #[test]
 fn a_struct_without_exported_fields_is_refused() {
-    let run = |of_type| with_field(of_type, "nil", "").run("initial_election");
+    let run = |field_type| with_field(field_type, "nil", "").run("initial_election");
     run("[]struct{ a, B int }").passes();
     run("[]struct{ a, b int }").exits(1).says("has no exported fields");
 }

@@ -4,12 +4,12 @@ use crate::solution::{Output, Solution};
 
 #[track_caller]
 fn with_bug(old: &str, new: &str, tests: &str) -> Output {
-    Solution::of_lab_1().edit(old, new).run(tests).exits(1).lacks(".rs:").lacks("cargo")
+    Solution::lab_1().edit(old, new).run(tests).exits(1).lacks(".rs:").lacks("cargo")
 }
 
 #[test]
 fn edition_2025_passes_without_a_raft() {
-    Solution::of_lab_1()
+    Solution::lab_1()
         .run("1A 1B 1X 1R --runs 3")
         .passes()
         .says("the edition of 2025")
@@ -21,7 +21,7 @@ fn edition_2025_passes_without_a_raft() {
 
 #[test]
 fn edition_2026_has_another_constructor() {
-    Solution::of_lab_1()
+    Solution::lab_1()
         .edit("type Tgid int", "type Tgid int\ntype TesterClnt struct{}")
         .edit("StartKVServer(", "StartKVServer(_ *tester.TesterClnt, ")
         .edit("[]tester.IService", "[]interface{}")
@@ -34,7 +34,7 @@ fn edition_2026_has_another_constructor() {
 
 #[test]
 fn an_early_skeleton_of_2025_returns_the_server_alone() {
-    Solution::of_lab_1()
+    Solution::lab_1()
         .with(
             "raft/raft.go",
             "package raft\nimport \"6.5840/labrpc\"\ntype Raft struct{ End *labrpc.ClientEnd }",
@@ -54,7 +54,7 @@ fn an_early_skeleton_of_2025_returns_the_server_alone() {
 
 #[test]
 fn an_unwritten_lock_gets_a_short_answer() {
-    let solution = Solution::of_lab_1().edit("l.store.Put(l.name, l.id, version)", "_ = version");
+    let solution = Solution::lab_1().edit("l.store.Put(l.name, l.id, version)", "_ = version");
     solution
         .edit("l.store.Put(l.name, free, version)", "_ = version")
         .run("1A 1B 1X")
@@ -67,7 +67,7 @@ fn an_unwritten_lock_gets_a_short_answer() {
 #[test]
 fn a_clerk_may_hold_its_own_mutex_during_a_call_but_no_shared_one() {
     let with_mutex = |mutex: &str| {
-        Solution::of_lab_1()
+        Solution::lab_1()
             .with(
                 "kvsrv1/mutex.go",
                 "package kvsrv\nimport \"sync\"\ntype mutex = sync.Mutex\nvar shared mutex",
@@ -87,7 +87,7 @@ fn a_clerk_may_hold_its_own_mutex_during_a_call_but_no_shared_one() {
 
 #[test]
 fn a_cautious_clerk_misses_only_a_requirement_of_this_lab() {
-    Solution::of_lab_1()
+    Solution::lab_1()
         .edit("isRetry && reply.Err == rpc.ErrVersion", "isRetry")
         .run("1A 1X 1R::clerks")
         .exits(0)
@@ -116,7 +116,7 @@ fn a_server_that_remembers_requests_fails_as_in_mits_tester() {
 #[test]
 fn a_put_with_version_0_always_succeeds() {
     let write = "kv.records[request.Key] = ";
-    let solution = Solution::of_lab_1().edit("== current:", "== current || request.Version == 0:");
+    let solution = Solution::lab_1().edit("== current:", "== current || request.Version == 0:");
     solution
         .run("every_version")
         .exits(1)

@@ -4,12 +4,12 @@ use crate::solution::{Output, Solution};
 
 #[track_caller]
 fn with_bug(old: &str, new: &str, tests: &str) -> Output {
-    Solution::of_lab_4().edit(old, new).run(tests).exits(1).lacks(".rs:").lacks("cargo")
+    Solution::lab_4().edit(old, new).run(tests).exits(1).lacks(".rs:").lacks("cargo")
 }
 
 #[test]
 fn edition_2023_passes() {
-    Solution::of_lab_4()
+    Solution::lab_4()
         .run("4A 4B 4C 4X 4R::controller 4R::moves_with_snapshots whole_system")
         .passes()
         .says("skipped 4X::steady_memory, because the lab cannot measure Go's heap")
@@ -19,7 +19,7 @@ fn edition_2023_passes() {
 
 #[test]
 fn edition_2020_has_a_shardmaster_and_no_module() {
-    Solution::of_lab_4()
+    Solution::lab_4()
         .without("go.mod")
         .edit("\"6.5840/", "\"../")
         .edit("shardctrler", "shardmaster")
@@ -37,7 +37,7 @@ fn edition_2020_has_a_shardmaster_and_no_module() {
 
 #[test]
 fn edition_2024_calls_it_lab_5() {
-    Solution::of_lab_4()
+    Solution::lab_4()
         .with("raft/raft_test.go", "package raft\nfunc TestInitialElection3A() {}")
         .run("4A::moves")
         .passes()
@@ -47,7 +47,7 @@ fn edition_2024_calls_it_lab_5() {
 
 #[test]
 fn a_service_that_moves_no_shard_gets_a_short_answer() {
-    let output = Solution::of_lab_4()
+    let output = Solution::lab_4()
         .edit("kv.makeEnd(call.server).Call(\"ShardKV.Receive\", &Transfer{call.move, data}, &result) && ", "")
         .edit("shard.Stage = awaited", "*shard = shard.copyAt(served)")
         .edit("shard.Stage = leaving", "shard.Stage = elsewhere")
@@ -61,7 +61,7 @@ fn a_service_that_moves_no_shard_gets_a_short_answer() {
 #[test]
 fn mits_clerk_may_leave_a_group_at_the_refusal_of_server_0() {
     let file = "shardkv/server.go";
-    Solution::of_lab_4()
+    Solution::lab_4()
         .edit_in(file, "type Result struct {", "type Result struct {\nWrongGroup bool")
         .edit_in(file, "if isServed {", "result.WrongGroup = !isServed\nif isServed {")
         .edit_in("shardkv/clerk.go", "for range servers {", "for _, server := range servers {")
@@ -74,7 +74,7 @@ fn mits_clerk_may_leave_a_group_at_the_refusal_of_server_0() {
 #[test]
 fn a_constructor_may_query_the_controller_but_must_return() {
     let restore = "kv.restore(disk.ReadSnapshot())";
-    let with = |code: &str| Solution::of_lab_4().edit(restore, &format!("{code}\n{restore}"));
+    let with = |code: &str| Solution::lab_4().edit(restore, &format!("{code}\n{restore}"));
     with("kv.controller.Query(0)").run("moves_with_snapshots whole_system --runs 2").passes();
     let wait = "for kv.controller.Query(-1).Num == 0 {}";
     let waiting = with(wait);
@@ -84,7 +84,7 @@ fn a_constructor_may_query_the_controller_but_must_return() {
 
 #[test]
 fn a_missed_challenge_does_not_change_the_exit_code() {
-    Solution::of_lab_4()
+    Solution::lab_4()
         .edit(
             "s.Shards[command.Shard] = Shard{Stage: elsewhere}",
             "s.Shards[command.Shard].Stage = elsewhere",
@@ -98,7 +98,7 @@ fn a_missed_challenge_does_not_change_the_exit_code() {
 #[test]
 fn a_balance_after_a_move_is_a_bug_only_if_mits_test_would_fail() {
     let assignment = "next.Shards[change.Shard] = change.Group";
-    let with = |code: &str| Solution::of_lab_4().edit(assignment, code).run("4A::moves");
+    let with = |code: &str| Solution::lab_4().edit(assignment, code).run("4A::moves");
     with(&format!("{assignment}; next.balance()")).exits(0).says("Requirements of this lab");
     with("next.Shards[change.Shard] = 503").exits(1).says("does not stay with the group");
 }
@@ -113,7 +113,7 @@ fn the_balance_depends_on_the_order_of_a_map() {
 #[test]
 fn the_trail_of_a_wrong_balance_follows_its_change() {
     let solution =
-        Solution::of_lab_4().edit("groups[shard%len(groups)]", "groups[shard/9%len(groups)]");
+        Solution::lab_4().edit("groups[shard%len(groups)]", "groups[shard/9%len(groups)]");
     solution
         .run("4A::join_leave")
         .exits(1)
@@ -129,7 +129,7 @@ fn the_trail_shows_the_entry_that_has_woken_the_handler() {
         if sc.channels[clerk] == nil { sc.channels[clerk] = make(chan int, 99) }
         return sc.channels[clerk]
     }";
-    Solution::of_lab_4()
+    Solution::lab_4()
         .with("shardctrler/channels.go", &format!("package shardctrler\n{channels}"))
         .edit_in(
             "shardctrler/",
@@ -165,7 +165,7 @@ fn the_request_table_stays_behind() {
 
 #[test]
 fn a_configuration_is_adopted_during_a_move() {
-    Solution::of_lab_4()
+    Solution::lab_4()
         .edit("if !isSettled {", "if _ = isSettled; false {")
         .edit(" && s.isSettled()", "")
         .run("relay")
@@ -194,7 +194,7 @@ fn a_step_that_writes_nothing_does_not_get_the_changes_of_an_earlier_one() {
     let wake = r#"if request.Kind == "query" { select { case sc.changed <- struct{}{}: default: }; return }"#;
     let answer = r#"if request.Kind == "query" { *reply = Reply{true, sc.config(0)}; return }"#;
     let file = "shardctrler/server.go";
-    Solution::of_lab_4()
+    Solution::lab_4()
         .edit_in(file, "if request.Sequence <= sc", &format!("{wake}\nif request.Sequence <= sc"))
         .edit_in(file, "case <-changed:", &format!("case <-changed:\n{answer}"))
         .run("4A::join_leave")

@@ -34,18 +34,18 @@ fn read_all(root: &Path) -> BTreeMap<String, String> {
 impl Solution {
     /// The correct solution of Raft and `kvraft`.
     pub(crate) fn correct() -> Self {
-        Self::of_folders(&["raft/", "kvraft/"])
+        Self::from_folders(&["raft/", "kvraft/"])
     }
 
-    pub(crate) fn of_lab_1() -> Self {
-        Self::of_folders(&["kvsrv1/", "kvtest1/", "tester1/"])
+    pub(crate) fn lab_1() -> Self {
+        Self::from_folders(&["kvsrv1/", "kvtest1/", "tester1/"])
     }
 
-    pub(crate) fn of_lab_4() -> Self {
-        Self::of_folders(&["raft/", "shardctrler/", "shardkv/"])
+    pub(crate) fn lab_4() -> Self {
+        Self::from_folders(&["raft/", "shardctrler/", "shardkv/"])
     }
 
-    fn of_folders(folders: &[&str]) -> Self {
+    fn from_folders(folders: &[&str]) -> Self {
         let prefixes = [folders, &["go.mod", "labgob/", "labrpc/"]].concat();
         let mut files = read_all(&Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/fixtures/src"));
         files.retain(|name, _| prefixes.iter().any(|prefix| name.starts_with(prefix)));

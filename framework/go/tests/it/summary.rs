@@ -11,10 +11,10 @@ use crate::solution::Solution;
 #[test]
 fn the_result_line_names_what_was_skipped() {
     let solution = Solution::correct().edit(") Snapshot(", ") Discard(");
-    let of_2020 = solution
+    let edition_2020 = solution
         .edit(") Save(", ") SaveStateAndSnapshot(")
         .edit("disk.Save(", "disk.SaveStateAndSnapshot(");
-    let output = of_2020.run("2D one_vote snapshot_once").passes();
+    let output = edition_2020.run("2D one_vote snapshot_once").passes();
     assert_eq!(
         output.after("result  "),
         "no bug and no risk found in 1 run of raft; skipped all of 2D, 1 of the 45 tests of 2X"
@@ -24,7 +24,7 @@ fn the_result_line_names_what_was_skipped() {
         unwritten.run("2B 2C 2D").exits(1).after("result  "),
         "failed, because the selected tests need code that is not written; no test was run"
     );
-    of_2020.run("one_vote").passes().lacks("skipped");
+    edition_2020.run("one_vote").passes().lacks("skipped");
 }
 
 #[test]

@@ -43,7 +43,7 @@ const EXPANSIONS_MAX: usize = 4;
 
 /// All paths in a crate. A name that may come from a glob import gives one path for each such glob.
 pub(crate) fn full_paths<'a>(files: &[Code<'a>]) -> Vec<FullPath<'a>> {
-    let all: Vec<Names<'_>> = files.iter().map(Names::of).collect();
+    let all: Vec<Names<'_>> = files.iter().map(Names::new).collect();
     let mut found = Vec::new();
     for (code, names) in files.iter().zip(&all) {
         let mut add = |line, path: Vec<&str>| {
@@ -65,7 +65,7 @@ pub(crate) fn full_paths<'a>(files: &[Code<'a>]) -> Vec<FullPath<'a>> {
 }
 
 impl<'a> Names<'a> {
-    fn of(code: &Code<'a>) -> Self {
+    fn new(code: &Code<'a>) -> Self {
         let mut names = Self::default();
         // For each open block: its first token, and how many imports came before it.
         let mut blocks: Vec<(usize, usize)> = Vec::new();

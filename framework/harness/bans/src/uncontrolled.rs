@@ -69,7 +69,7 @@ pub const UNCONTROLLED: &[Uncontrolled] = &[
 
 impl Uncontrolled {
     /// The item that a full path such as `std::sync::Mutex::new` belongs to.
-    pub fn of(path: &str) -> Option<&'static Self> {
+    pub fn find(path: &str) -> Option<&'static Self> {
         let path = path.strip_prefix("std::").or(path.strip_prefix("core::"))?;
         UNCONTROLLED.iter().find(|item| {
             let rest = path.strip_prefix(item.path.trim_start_matches("std::"));

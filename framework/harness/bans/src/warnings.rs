@@ -55,7 +55,7 @@ pub fn unseeded_input(workspace: &Path, seeds_clocks: bool, seeds_hashes: bool) 
         let what = if is_in(&["std::collections::Hash", "std::collections::hash_"]) && !seeds_hashes
         {
             "a HashMap or HashSet, whose order no seed decides here; use a BTreeMap or BTreeSet"
-        } else if Uncontrolled::of(text).is_some_and(|it| it.reason == CLOCK) && !seeds_clocks {
+        } else if Uncontrolled::find(text).is_some_and(|it| it.reason == CLOCK) && !seeds_clocks {
             "a clock of std, which no seed decides here; use labrt::time"
         } else if is_in(&["std::thread::spawn", "std::thread::Builder", "std::thread::scope"]) {
             "a thread of std, which no seed controls; use labrt::thread"
@@ -85,7 +85,8 @@ fn code_of(sources: &[Source]) -> Vec<Code<'_>> {
 
 fn uncontrolled_uses(code: &[Code<'_>]) -> Vec<String> {
     let paths = full_paths(code);
-    let uses = paths.iter().filter_map(|it| Some((it.file, it.line, Uncontrolled::of(&it.text)?)));
+    let uses =
+        paths.iter().filter_map(|it| Some((it.file, it.line, Uncontrolled::find(&it.text)?)));
     let tell = |(file, line, item): (&str, usize, &Uncontrolled)| {
         format!("{file}:{line} uses {}: {}; use {}", item.path, item.reason, item.instead)
     };

@@ -169,6 +169,6 @@ fn project() -> &'static Path {
 fn the_list_has_all_that_clippy_refuses() {
     let text = fs::read_to_string(project().join("clippy.toml")).expect("clippy's settings");
     let paths = text.split("path = \"").skip(1).filter_map(|rest| rest.split('"').next());
-    let missing: Vec<&str> = paths.filter(|path| Uncontrolled::of(path).is_none()).collect();
+    let missing: Vec<&str> = paths.filter(|path| Uncontrolled::find(path).is_none()).collect();
     assert_eq!(missing, ["std::thread_local"], "this one is reported as a static");
 }

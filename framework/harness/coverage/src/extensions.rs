@@ -78,7 +78,7 @@ impl Extensions {
         }
     }
 
-    pub(crate) fn asks(&mut self, number: usize, rpc: Rpc) {
+    pub(crate) fn see_request(&mut self, number: usize, rpc: Rpc) {
         if rpc != Rpc::Other {
             self.servers[number].is_pre_voting = rpc == Rpc::PreVote;
         }

@@ -87,10 +87,10 @@ impl Group {
         self.servers.iter_mut().for_each(|server| server.is_cut.fill(false));
     }
 
-    pub(crate) fn asks(&mut self, number: usize, rpc: Rpc) {
-        self.extensions.asks(number, rpc);
+    pub(crate) fn see_request(&mut self, number: usize, rpc: Rpc) {
+        self.extensions.see_request(number, rpc);
         let server = &mut self.servers[number];
-        server.update(|shown| shown.ask(rpc));
+        server.update(|shown| shown.record_request(rpc));
         let (Some(term), Some(last)) = (rpc.term(), rpc.last()) else { return };
         if server.leadership.is_none_or(|(led, _)| led < term) {
             if server.leadership.is_some() {
@@ -106,10 +106,10 @@ impl Group {
         self.commit = self.commit.max(server.shown.commit);
     }
 
-    pub(crate) fn answers(&mut self, number: usize, rpc: Rpc, reply: &Reply) {
+    pub(crate) fn see_reply(&mut self, number: usize, rpc: Rpc, reply: &Reply) {
         let is_old = self.is_old_for(number, rpc);
         let server = &mut self.servers[number];
-        server.update(|shown| shown.answer(rpc, reply));
+        server.update(|shown| shown.record_reply(rpc, reply));
         let (Some(term), Some(last)) = (rpc.term(), rpc.last()) else { return };
         if is_old || reply.success == Some(false) {
             return;

@@ -15,10 +15,10 @@ use crate::moves::Moves;
 
 /// The observer of one trial.
 #[derive(Default)]
-pub struct Meter(Mutex<Trial>);
+pub struct Meter(Mutex<Observed>);
 
 #[derive(Default)]
-struct Trial {
+struct Observed {
     directory: Arc<Parties>,
     groups: Vec<Group>,
     moves: Moves,
@@ -32,20 +32,20 @@ struct Trial {
 impl Meter {
     /// The pairs and triples of facts that have held together.
     pub fn coverage(&self) -> Coverage {
-        let mut situations = Vec::new();
+        let mut points = Vec::new();
         for moment in &self.0.lock().moments {
             let all: Vec<Circumstance> = moment.circumstances().collect();
             for (third, last) in all.iter().enumerate() {
                 for (second, middle) in all[..third].iter().enumerate() {
                     let pair = Combination::default().with(*middle).with(*last);
-                    situations.push(pair);
-                    situations.extend(all[..second].iter().map(|first| pair.with(*first)));
+                    points.push(pair);
+                    points.extend(all[..second].iter().map(|first| pair.with(*first)));
                 }
             }
         }
-        situations.sort_unstable();
-        situations.dedup();
-        Coverage { trial_count: 1, reached: situations.into_iter().map(|it| (it, 1)).collect() }
+        points.sort_unstable();
+        points.dedup();
+        Coverage { trial_count: 1, reached: points.into_iter().map(|it| (it, 1)).collect() }
     }
 }
 
@@ -65,17 +65,17 @@ impl Observer for Meter {
     }
 }
 
-impl Trial {
+impl Observed {
     fn see(&mut self, event: Event) {
         match event {
             Event::Group(members) => self.groups.push(Group::new(members)),
             Event::Server(server, event) => {
                 if matches!(event, ServerEvent::Crashes) {
-                    self.note(server, Circumstance::Crash);
+                    self.add_moment(server, Circumstance::Crash);
                 }
                 let extensions = &self.groups[server.group.0].extensions;
                 if let Some(call) = extensions.call_of(server.number, &event) {
-                    self.note(server, call);
+                    self.add_moment(server, call);
                 }
                 self.groups[server.group.0].see(server.number, &event);
             }
@@ -111,13 +111,13 @@ impl Trial {
                 self.see_raft(transit, Some(from), to);
             }
             (_, Party::Test) => self.see_raft(transit, None, to),
-            (Stage::DuplicateDispatched, _) => self.note(to, Circumstance::RepeatedRequest),
+            (Stage::DuplicateDispatched, _) => self.add_moment(to, Circumstance::RepeatedRequest),
             (Stage::RequestDispatched, Party::Client(_)) => {
-                self.note(to, Circumstance::ClientRequest);
+                self.add_moment(to, Circumstance::ClientRequest);
             }
-            (Stage::RequestDispatched, _) => self.note(to, Circumstance::GroupRequest),
+            (Stage::RequestDispatched, _) => self.add_moment(to, Circumstance::GroupRequest),
             (Stage::ReplyDelivered, Party::Server(from)) => {
-                self.note(from, Circumstance::GroupReply);
+                self.add_moment(from, Circumstance::GroupReply);
                 if let [Some(one), Some(other)] = [from, to].map(|it| self.shard_group(it)) {
                     self.moves.see_reply(one, other);
                 }
@@ -128,18 +128,18 @@ impl Trial {
 
     /// Handles a message within a group. `from` is `None` if the peers are scripted.
     fn see_raft(&mut self, transit: &Transit<'_>, from: Option<ServerId>, to: ServerId) {
-        let rpc = transit.request().map_or(Rpc::Other, Rpc::of);
+        let rpc = transit.request().map_or(Rpc::Other, Rpc::from_request);
         let group = &mut self.groups[to.group.0];
         match (transit.event.stage, from) {
-            (Stage::RequestSent, Some(from)) => group.asks(from.number, rpc),
-            (Stage::ReplySent, _) => group.answers(to.number, rpc, &transit.reply()),
+            (Stage::RequestSent, Some(from)) => group.see_request(from.number, rpc),
+            (Stage::ReplySent, _) => group.see_reply(to.number, rpc, &transit.reply()),
             (Stage::ReplyDelivered, Some(from)) if group.is_old_for(from.number, rpc) => {
-                self.note(from, Circumstance::OldReply);
+                self.add_moment(from, Circumstance::OldReply);
             }
             (Stage::ReplyDelivered, Some(from)) if rpc == Rpc::PreVote => {
-                self.note(from, Circumstance::PreVoteReply);
+                self.add_moment(from, Circumstance::PreVoteReply);
             }
-            (Stage::ReplyDelivered, Some(from)) => self.note(from, Circumstance::Reply),
+            (Stage::ReplyDelivered, Some(from)) => self.add_moment(from, Circumstance::Reply),
             (Stage::RequestDispatched | Stage::DuplicateDispatched, _) => {
                 let event = match rpc {
                     _ if group.is_old_for(to.number, rpc) => Circumstance::OldRequest,
@@ -149,7 +149,7 @@ impl Trial {
                     Rpc::Vote { .. } | Rpc::PreVote => Circumstance::VoteRequest,
                     Rpc::Other => return,
                 };
-                self.note(to, event);
+                self.add_moment(to, event);
             }
             _ => {}
         }
@@ -162,7 +162,7 @@ impl Trial {
         }
     }
 
-    fn note(&mut self, server: ServerId, event: Circumstance) {
+    fn add_moment(&mut self, server: ServerId, event: Circumstance) {
         let mut moment = self.groups[server.group.0].circumstances_of(server.number, event);
         if let Some(waiting) = &self.waiting {
             let waits = |is_read| waiting.values().any(|reads| *reads == is_read);

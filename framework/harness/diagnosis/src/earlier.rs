@@ -5,7 +5,7 @@
 
 use lab_cluster::Findings;
 use lab_rules::{Breach, Severity, Violation};
-use labrt_host::FailureKind;
+use labrt_host::RunErrorKind;
 
 use crate::link::is_linked;
 use crate::reasons::Guess;
@@ -36,7 +36,7 @@ pub(crate) fn choose<'a>(
     let findings = run.findings;
     // An assertion in correct code can fail because of the damage that a latent violation has done.
     // Next to any other proof, a latent violation may be a second bug.
-    if proven.is_some() && run.failure.kind != FailureKind::Panic {
+    if proven.is_some() && run.failure.kind != RunErrorKind::Panic {
         return linked(run).find(|it| leads_to_violation(it, findings)).map(Earlier::BeforeProof);
     }
     let origin = provoked(run).or_else(|| with_common_rule(run));
@@ -66,7 +66,7 @@ fn latent(findings: &Findings) -> impl Iterator<Item = &Violation> {
         // The harness's own service tolerates a stale snapshot.
         Breach::STALE_SNAPSHOT => false,
         _ => {
-            breach.severity == Severity::Hazard
+            breach.severity == Severity::Latent
                 && (findings.has_lost_state || !breach.is_missing_save)
         }
     };
@@ -79,7 +79,7 @@ fn leads_to_violation(earlier: &Violation, findings: &Findings) -> bool {
     let Some(last) = &findings.violation else { return false };
     let server = |it: &Violation| it.act_in_run()?.server();
     !earlier.breach.is_missing_save
-        && !findings.frequent_hazards.contains(&earlier.breach)
+        && !findings.frequent_latent.contains(&earlier.breach)
         && server(earlier).is_some_and(|it| Some(it) == server(last))
         && earlier.breach.rules.first().is_some_and(|it| last.breach.rules.contains(it))
 }
@@ -95,7 +95,7 @@ fn with_common_rule<'a>(run: &Run<'a>) -> Option<&'a Violation> {
     let suspects = run.findings.violation.as_ref().map_or(Vec::new(), Violation::rules);
     let is_common = |rule: &&str| suspects.contains(rule) || run.test.targets(rule);
     linked(run).find(|it| {
-        !run.findings.frequent_hazards.contains(&it.breach) && it.breach.rules.iter().any(is_common)
+        !run.findings.frequent_latent.contains(&it.breach) && it.breach.rules.iter().any(is_common)
     })
 }
 
@@ -120,5 +120,5 @@ pub(crate) fn missing_save(findings: &Findings) -> Option<(Breach, RuleId)> {
         .iter()
         .map(|warning| warning.breach)
         .filter(|breach| breach.is_missing_save);
-    unsaved.filter_map(with_common_rule).min_by_key(|(it, _)| it.severity != Severity::Hazard)
+    unsaved.filter_map(with_common_rule).min_by_key(|(it, _)| it.severity != Severity::Latent)
 }

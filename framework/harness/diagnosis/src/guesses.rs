@@ -58,7 +58,7 @@ pub struct Diagnosis {
 
 impl Diagnosis {
     /// Diagnoses the failure alone, and again if an earlier violation may have caused it.
-    pub fn of(run: &Run<'_>) -> Self {
+    pub fn new(run: &Run<'_>) -> Self {
         let alone = run.diagnose(None, None);
         match earlier::choose(run, alone.proven, &alone.guesses) {
             None => alone,
@@ -81,7 +81,7 @@ impl Run<'_> {
     /// Diagnoses the failure, and assumes that the `earlier` violation caused it. An `other`
     /// violation only adds a guess.
     fn diagnose(&self, earlier: Option<&Violation>, other: Option<&Violation>) -> Diagnosis {
-        let mut suspects = Suspects::of(self, earlier);
+        let mut suspects = Suspects::new(self, earlier);
         if let Some(other) = other {
             suspects.add_other(other, self);
         }
@@ -144,7 +144,7 @@ impl Run<'_> {
 
     fn follow(&self, violation: Option<&Violation>) -> Explanation {
         let Some(trace) = self.trace else { return Explanation::default() };
-        Explanation::of(self, trace, violation).unwrap_or_default()
+        Explanation::new(self, trace, violation).unwrap_or_default()
     }
 
     /// Whether the purpose of the test counts as a reason. A test that never got a leader has

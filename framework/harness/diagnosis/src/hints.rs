@@ -22,19 +22,19 @@ impl Advice {
         }
     }
 
-    fn of_breach(breach: Breach) -> Option<Self> {
+    fn from_breach(breach: Breach) -> Option<Self> {
         Some(Self { id: Some(breach.name()), text: breach.hint? })
     }
 }
 
-/// The hint for the `likeliest` rule. `of_trail` is a rule, and the hint that the trail has for it.
+/// The hint for the `likeliest` rule. `trail_hint` is a rule, and the hint that the trail has for it.
 pub(crate) fn hint(
     likeliest: Option<RuleId>,
     proven: Option<RuleId>,
     breach: Option<Breach>,
-    of_trail: Option<(RuleId, &'static str)>,
+    trail_hint: Option<(RuleId, &'static str)>,
 ) -> Option<Hint> {
-    let mut of_breach = None;
+    let mut from_breach = None;
     if let Some(breach) = breach {
         // The hint of a vague symptom helps to find the rule. The hint of any other symptom is
         // about its main rule.
@@ -44,12 +44,12 @@ pub(crate) fn hint(
             likeliest.is_some() || breach.rules.is_empty()
         };
         if fits {
-            of_breach = Advice::of_breach(breach);
+            from_breach = Advice::from_breach(breach);
         }
     }
-    let Some(likeliest) = likeliest else { return Some(of_breach?.into_hint(None)) };
+    let Some(likeliest) = likeliest else { return Some(from_breach?.into_hint(None)) };
     let main_rule = breach.and_then(|it| RuleId::first_of(it.rules));
-    let advice = match (of_trail, of_breach) {
+    let advice = match (trail_hint, from_breach) {
         (Some((rule, text)), _) if rule == likeliest => Advice { id: None, text },
         (_, Some(advice)) if main_rule == Some(likeliest) => advice,
         _ => Advice { id: Some(likeliest.as_str()), text: rule(likeliest.as_str())?.hint },

@@ -5,19 +5,19 @@
 
 #![forbid(unsafe_code)]
 
-mod aim;
 mod earlier;
 mod evidence;
 mod guesses;
 mod hints;
 mod link;
 mod locks;
+mod purpose;
 mod reasons;
 mod rule_id;
 mod run;
 mod suspects;
 
-pub use aim::Aim;
 pub use guesses::Diagnosis;
+pub use purpose::TestPurpose;
 pub use rule_id::RuleId;
 pub use run::Run;

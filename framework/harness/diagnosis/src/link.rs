@@ -7,7 +7,7 @@
 use std::time::Duration;
 
 use lab_rules::{Act, Violation};
-use labrt_host::FailureKind;
+use labrt_host::RunErrorKind;
 
 use crate::rule_id::RuleId::{self, *};
 use crate::rule_id::rule_of_assertion;
@@ -30,7 +30,7 @@ pub(crate) struct Harm {
 
 impl Harm {
     /// The harm of `violation`, or else of the panic that has ended the run.
-    pub(crate) fn of(run: &Run<'_>, violation: Option<&Violation>) -> Self {
+    pub(crate) fn new(run: &Run<'_>, violation: Option<&Violation>) -> Self {
         let act = violation.and_then(Violation::act_in_run);
         let mut names = run.findings.groups.iter().flat_map(|members| &members.names);
         let lane = match violation {
@@ -51,9 +51,9 @@ pub(crate) fn is_linked(earlier: &Violation, run: &Run<'_>) -> bool {
         let wait = last.limit.unwrap_or(WAIT_MAX).min(WAIT_MAX);
         return last.found_at() <= earlier.found_at().map(|at| at + wait + BEFORE_WAIT);
     }
-    let harm = Harm::of(run, last);
+    let harm = Harm::new(run, last);
     let is_same_server = harm.lane == earlier.act_in_run().and_then(Act::server);
-    let is_panic = run.failure.kind == FailureKind::Panic;
+    let is_panic = run.failure.kind == RunErrorKind::Panic;
     let is_assertion = is_panic && rule_of_assertion(&run.failure.message).is_some();
     // An assertion of a rule can notice the bug of another server. Any other panic is about its own state.
     if is_panic && !is_assertion && !is_same_server {

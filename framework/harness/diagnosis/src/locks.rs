@@ -1,14 +1,14 @@
 //! The rule that a deadlock, or a wait under a lock, breaks.
 
 use labrt_host::watch::{ThreadReport, WaitReport};
-use labrt_host::{Failure, Operation};
+use labrt_host::{Operation, RunError};
 
 use crate::rule_id::RuleId;
 
 /// Checks L4 and L6: whether a thread of a server holds a lock that another thread needs, and has
 /// ended, or waits for something other than a lock. That delays the other thread, whatever else is
 /// wrong.
-pub(crate) fn rule_of_held_lock(failure: &Failure) -> Option<RuleId> {
+pub(crate) fn rule_of_held_lock(failure: &RunError) -> Option<RuleId> {
     use Operation::{Ended, Join, Receive, Rpc, Send, Sleep, Spin};
     let waits = failure.threads.iter().filter_map(|thread| thread.waits.as_ref());
     let for_locks = waits.filter(|wait| is_for_lock(wait));
@@ -26,7 +26,7 @@ pub(crate) fn is_for_lock(wait: &WaitReport) -> bool {
 }
 
 /// Checks L4, L6 and L7: the rules that a deadlock may break, the most likely one first.
-pub(crate) fn rules_of_deadlock(failure: &Failure) -> &'static [RuleId] {
+pub(crate) fn rules_of_deadlock(failure: &RunError) -> &'static [RuleId] {
     let mut waits = cycle(failure);
     waits.retain(|(thread, _)| !thread.holds.is_empty());
     // While a cycle is confirmed, another server may run into the same one.
@@ -44,7 +44,7 @@ pub(crate) fn rules_of_deadlock(failure: &Failure) -> &'static [RuleId] {
 
 /// The threads that wait for each other in a cycle, and their waits. Threads outside the cycle are
 /// left out, even if they hold locks.
-pub(crate) fn cycle(failure: &Failure) -> Vec<(&ThreadReport, &WaitReport)> {
+pub(crate) fn cycle(failure: &RunError) -> Vec<(&ThreadReport, &WaitReport)> {
     let waiting = failure.threads.iter().filter_map(|it| Some((it, it.waits.as_ref()?)));
     let mut cycle: Vec<_> = waiting.collect();
     loop {

@@ -9,8 +9,8 @@ use std::collections::BTreeSet;
 
 use lab_rules::Violation;
 
-use crate::aim::Aim;
 use crate::evidence::{Clue, Strength};
+use crate::purpose::TestPurpose;
 use crate::rule_id::RuleId;
 
 /// A rule that may be broken.
@@ -97,9 +97,9 @@ impl Reasons {
 
     /// Adds the rules that the test targets as reasons. `provoked` is the rule that the scenario
     /// has named.
-    pub(crate) fn add_test(&mut self, test: &Aim, provoked: Option<&'static str>) {
-        let aim = if test.is_aimed { test.rules.first().copied() } else { None };
-        for rule in provoked.into_iter().chain(aim).filter_map(RuleId::parse) {
+    pub(crate) fn add_test(&mut self, test: &TestPurpose, provoked: Option<&'static str>) {
+        let target = if test.is_targeted { test.rules.first().copied() } else { None };
+        for rule in provoked.into_iter().chain(target).filter_map(RuleId::parse) {
             self.add(
                 Source::Test,
                 rule,

@@ -2,7 +2,7 @@
 
 use lab_cluster::Findings;
 use lab_rules::{Breach, Violation};
-use labrt_host::{Failure, FailureKind};
+use labrt_host::{RunError, RunErrorKind};
 
 use crate::evidence::{Explanation, Strength};
 use crate::locks::{rule_of_held_lock, rules_of_deadlock};
@@ -12,11 +12,11 @@ use crate::rule_id::rule_of_assertion;
 use crate::run::Run;
 
 /// Only a leader can break these rules.
-const OF_LEADERS: [RuleId; 12] = [E7, E12, C1, C2, C5, C6, R1, R2, R3, B3, B4, N6];
+const LEADER_RULES: [RuleId; 12] = [E7, E12, C1, C2, C5, C6, R1, R2, R3, B3, B4, N6];
 /// These rules count a majority of all servers.
-const OF_FIXED_VOTERS: [RuleId; 2] = [E7, C2];
-/// These rules replace `OF_FIXED_VOTERS` if the voters can change.
-const OF_CHANGING_VOTERS: [RuleId; 6] = [J3, J1, J2, J4, J5, J7];
+const FIXED_VOTER_RULES: [RuleId; 2] = [E7, C2];
+/// These rules replace `FIXED_VOTER_RULES` if the voters can change.
+const CHANGING_VOTER_RULES: [RuleId; 6] = [J3, J1, J2, J4, J5, J7];
 
 #[derive(Default)]
 pub(crate) struct Suspects {
@@ -30,10 +30,10 @@ pub(crate) struct Suspects {
 impl Suspects {
     /// Collects the suspects of the failure. If there is an `earlier` violation, its suspects come
     /// first, and only that violation can prove a rule.
-    pub(crate) fn of(run: &Run<'_>, earlier: Option<&Violation>) -> Self {
+    pub(crate) fn new(run: &Run<'_>, earlier: Option<&Violation>) -> Self {
         let mut suspects = match run.violation() {
-            Some(violation) => Self::of_violation(violation, run),
-            None => Self::of_runtime(run.failure),
+            Some(violation) => Self::from_violation(violation, run),
+            None => Self::from_runtime(run.failure),
         };
         if let Some(earlier) = earlier {
             suspects.add_earlier(earlier, run);
@@ -47,7 +47,7 @@ impl Suspects {
         suspects
     }
 
-    fn of_violation(violation: &Violation, run: &Run<'_>) -> Self {
+    fn from_violation(violation: &Violation, run: &Run<'_>) -> Self {
         let mut rules = Vec::new();
         if run.findings.shard_notes.is_some() {
             // In a sharded service, a move is a likelier cause than the rules of a single group.
@@ -63,22 +63,22 @@ impl Suspects {
     }
 
     /// The suspects of a failure that the runtime has found.
-    fn of_runtime(failure: &Failure) -> Self {
+    fn from_runtime(failure: &RunError) -> Self {
         let (proven, guess) = match failure.kind {
-            FailureKind::Panic => (rule_of_assertion(&failure.message), None),
-            FailureKind::WaitUnderLock => {
+            RunErrorKind::Panic => (rule_of_assertion(&failure.message), None),
+            RunErrorKind::WaitUnderLock => {
                 // A thread that handles a request has the name of its method.
                 let method = failure.thread.as_deref().unwrap_or_default().to_lowercase();
                 let guess = (N8, "the waiting thread handles a snapshot");
                 (Some(L4), method.contains("snapshot").then_some(guess))
             }
-            FailureKind::DeadlockCycle => {
+            RunErrorKind::DeadlockCycle => {
                 let rules = rules_of_deadlock(failure);
                 let reason =
                     "a full or unbuffered channel is in the cycle, and acts like a second lock";
                 (rules.first().copied(), rules.get(1).map(|rule| (*rule, reason)))
             }
-            FailureKind::StepLimit => (None, Some((R3, "a thread takes steps without a pause"))),
+            RunErrorKind::StepLimit => (None, Some((R3, "a thread takes steps without a pause"))),
             _ => (None, None),
         };
         let mut suspects = Self { proven, rules: Vec::from_iter(proven), ..Self::default() };
@@ -120,10 +120,10 @@ impl Suspects {
     }
 
     fn replace_rules_of_fixed_voters(&mut self) {
-        self.proven.take_if(|rule| OF_FIXED_VOTERS.contains(rule));
-        if self.rules.iter().any(|rule| OF_FIXED_VOTERS.contains(rule)) {
-            self.rules.retain(|rule| !OF_FIXED_VOTERS.contains(rule));
-            self.rules.splice(..0, OF_CHANGING_VOTERS);
+        self.proven.take_if(|rule| FIXED_VOTER_RULES.contains(rule));
+        if self.rules.iter().any(|rule| FIXED_VOTER_RULES.contains(rule)) {
+            self.rules.retain(|rule| !FIXED_VOTER_RULES.contains(rule));
+            self.rules.splice(..0, CHANGING_VOTER_RULES);
         }
     }
 
@@ -169,7 +169,7 @@ impl Suspects {
 
 /// Whether a violation of this rule can be a cause in this run.
 fn is_possible(rule: RuleId, findings: &Findings) -> bool {
-    if findings.setup.is_scripted && OF_LEADERS.contains(&rule) {
+    if findings.setup.is_scripted && LEADER_RULES.contains(&rule) {
         return false;
     }
     match rule {
@@ -195,10 +195,10 @@ fn is_possible(rule: RuleId, findings: &Findings) -> bool {
 }
 
 /// The rules about moves that may cause `breach`. Those of the test come first, in its order.
-fn move_rules(breach: Breach, of_test: &[&str]) -> Vec<RuleId> {
+fn move_rules(breach: Breach, test_rules: &[&str]) -> Vec<RuleId> {
     let mut rules = RuleId::parse_all(breach.move_rules.unwrap_or_default());
     rules.sort_by_key(|rule| {
-        of_test.iter().position(|it| *it == rule.as_str()).unwrap_or(usize::MAX)
+        test_rules.iter().position(|it| *it == rule.as_str()).unwrap_or(usize::MAX)
     });
     rules
 }

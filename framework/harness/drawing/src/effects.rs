@@ -23,7 +23,7 @@ impl Drawing<'_> {
         let from = self.lane_of(call.from);
         let own = number(call.from);
         let lane = &mut self.lanes[from];
-        lane.shown.ask(call.rpc);
+        lane.shown.record_request(call.rpc);
         match call.rpc {
             Rpc::Vote { term } => {
                 lane.vote = Some((term, own));
@@ -59,7 +59,7 @@ impl Drawing<'_> {
         let from = call.scripted_peer.unwrap_or(number(call.from));
         let server = self.lane_of(call.to);
         let lane = &mut self.lanes[server];
-        lane.shown.answer(request, &reply);
+        lane.shown.record_reply(request, &reply);
         let refuses = |refusal| Happening::Refuses(refusal);
         let refused_in = if accepts { None } else { reply.term };
         let by_term =

@@ -10,7 +10,7 @@ use lab_rules::voters::ServerSet;
 use lab_rules::{Act, Violation};
 use lab_trace::{Body, Trace};
 use labapi::State;
-use labrt_host::{Failure, FailureKind};
+use labrt_host::{RunError, RunErrorKind};
 
 use crate::lane::Lane;
 use crate::links::Links;
@@ -240,7 +240,7 @@ impl<'a> Drawing<'a> {
     pub(crate) fn state_returned(&mut self, server: usize, state: State) {
         let shown = &mut self.lanes[server].shown;
         let before = *shown;
-        shown.tell(state);
+        shown.record_state(state);
         if !state.is_leader && state.term == shown.term {
             shown.deny_leading();
         }
@@ -322,10 +322,10 @@ impl<'a> Drawing<'a> {
     }
 
     /// Ends the drawing with a failure that the runtime has found.
-    pub(crate) fn ends(&mut self, failure: &Failure) {
+    pub(crate) fn ends(&mut self, failure: &RunError) {
         let message = failure.message.lines().next().unwrap_or_default();
         let fact = match failure.kind {
-            FailureKind::Panic => format!("panics: {message}"),
+            RunErrorKind::Panic => format!("panics: {message}"),
             kind => format!("{}: {message}", kind.title()),
         };
         let stuck = failure.threads.iter().find(|it| !it.holds.is_empty() && it.waits.is_some());
@@ -334,7 +334,7 @@ impl<'a> Drawing<'a> {
             .map(|machine| self.lane_of(self.trace.directory.party(machine)))
             .filter(|lane| *lane != self.others());
         // The server's last event is only to blame if the server repeats it forever.
-        let endless = if failure.kind == FailureKind::StepLimit { server } else { None };
+        let endless = if failure.kind == RunErrorKind::StepLimit { server } else { None };
         let latest = endless.and_then(|server| self.lanes.get(server)?.latest);
         self.fails(server, latest.map(|(place, _)| place), &fact);
     }

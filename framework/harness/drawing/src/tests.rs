@@ -24,7 +24,7 @@ fn members(group: usize, offset: usize) -> Members {
     }
 }
 
-fn of_three() -> Drawing<'static> {
+fn three_servers() -> Drawing<'static> {
     let mut trace = Trace::default();
     trace.groups = vec![members(0, 0).into()];
     Drawing::new(Box::leak(Box::new(trace)))
@@ -53,7 +53,7 @@ fn the_clients_keep_the_last_lane_when_a_group_is_added() {
 
 #[test]
 fn the_same_refusal_again_is_one_event() {
-    let mut drawing = of_three();
+    let mut drawing = three_servers();
     let asked = [0, 2].map(|leader| drawing.say(leader, "sends 7", Kind::Quiet));
     let refuses = |drawing: &mut Drawing<'_>, cause| {
         drawing.push_answer(1, Happening::Refuses(Refusal::OlderLog).into(), Kind::Step, cause)
@@ -69,7 +69,7 @@ fn the_same_refusal_again_is_one_event() {
 
 #[test]
 fn a_message_is_lost_if_no_copy_arrives() {
-    let mut drawing = of_three();
+    let mut drawing = three_servers();
     let sent = drawing.say(0, "candidate in term 1", Kind::Step);
     drawing.loses(sent, 1);
     drawing.loses(sent, 2);
@@ -112,7 +112,7 @@ fn a_log_that_conflicts_ends_where_the_new_entries_end() {
 
 /// A drawing in which server 1 applies 4 and 5, sends a heartbeat, and client 2 gets an answer.
 fn sample_drawing() -> Drawing<'static> {
-    let mut drawing = of_three();
+    let mut drawing = three_servers();
     drawing.on_event(&delivers(1, 4), None);
     drawing.on_event(&delivers(1, 5), None);
     drawing.say(1, "heartbeat", Kind::Quiet);
@@ -159,7 +159,7 @@ fn the_failure_marks_no_event_if_none_shows_the_act() {
 
 #[test]
 fn a_leader_that_steps_down_in_its_term_is_drawn_as_a_follower() {
-    let mut drawing = of_three();
+    let mut drawing = three_servers();
     // The second answer is an outdated one.
     for (term, is_leader) in [(2, true), (1, false), (2, true), (2, false)] {
         drawing.state_returned(0, labapi::State { term, is_leader });

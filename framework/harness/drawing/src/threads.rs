@@ -2,20 +2,20 @@
 
 use lab_picture::{Place, Thread};
 use labrt_host::watch::ThreadReport;
-use labrt_host::{Failure, FailureKind};
+use labrt_host::{RunError, RunErrorKind};
 
 /// A picture with more threads would be hard to read.
 const THREADS_MAX: usize = 8;
 
 /// Returns the threads that wait while holding a lock that others need, together with those others
 /// and with the threads that they wait for. Empty if no thread blocks another.
-pub(crate) fn threads(failure: &Failure) -> Vec<Thread> {
+pub(crate) fn threads(failure: &RunError) -> Vec<Thread> {
     let reports = &failure.threads;
     let needs = |report: &ThreadReport, other: &ThreadReport| {
         report.waits.as_ref().is_some_and(|wait| wait.needs_threads.contains(&other.number))
     };
     let is_needed = |report: &ThreadReport| reports.iter().any(|other| needs(other, report));
-    let is_deadlock = failure.kind == FailureKind::DeadlockCycle;
+    let is_deadlock = failure.kind == RunErrorKind::DeadlockCycle;
     let is_stuck = |it: &&ThreadReport| {
         it.waits.is_some() && is_needed(it) && (is_deadlock || !it.holds.is_empty())
     };

@@ -6,7 +6,7 @@ use lab_picture::{Kind, Picture, Standing, micros};
 use lab_rules::Role;
 use lab_trace::{Entry, Trace, line_of};
 use labapi::{SaveChange, Started};
-use labrt_host::{Failure, Place};
+use labrt_host::{Place, RunError};
 
 use crate::events::Drawing;
 use crate::text::Happening;
@@ -14,7 +14,7 @@ use crate::threads::threads;
 
 /// Draws the picture of `trace`, which must have been recorded with a timeline. `failure` is how
 /// the run ended.
-pub fn draw(trace: &Trace, failure: Option<&Failure>) -> Picture {
+pub fn draw(trace: &Trace, failure: Option<&RunError>) -> Picture {
     let mut drawing = Drawing::new(trace);
     for (at, entry) in trace.timeline.iter().flatten() {
         drawing.now = micros(*at).max(drawing.now);

@@ -22,7 +22,7 @@ pub(crate) struct Events {
     /// The meaning of each entry: twice the number of the operation, plus one for a return.
     what: Vec<u32>,
     /// The call and the return of each operation. If it never returned, both are its call.
-    of_operation: Vec<(Entry, Entry)>,
+    by_operation: Vec<(Entry, Entry)>,
 }
 
 /// The meaning of an entry.
@@ -56,13 +56,13 @@ impl Events {
             next: vec![0; length + 2],
             previous: vec![0; length + 2],
             what: Vec::with_capacity(length),
-            of_operation: vec![(0, 0); operations.len()],
+            by_operation: vec![(0, 0); operations.len()],
         };
         let mut tails = heads;
         for (entry, (_, is_return, number)) in events.into_iter().enumerate() {
             let entry = entry as Entry;
             lists.what.push(2 * number as u32 + u32::from(is_return));
-            let places = &mut lists.of_operation[number];
+            let places = &mut lists.by_operation[number];
             *places = if is_return { (places.0, entry) } else { (entry, entry) };
             let tail = &mut tails[usize::from(operations[number].returned.is_none())];
             lists.join(*tail, entry);
@@ -103,13 +103,13 @@ impl Events {
 
     /// The position of an operation's call.
     pub(crate) fn call(&self, number: usize) -> Entry {
-        self.of_operation[number].0
+        self.by_operation[number].0
     }
 
     /// Removes the entries of an operation. A pending operation has only one entry, and unlinking
     /// it twice is harmless.
     pub(crate) fn lift(&mut self, number: usize) {
-        let (call, returned) = self.of_operation[number];
+        let (call, returned) = self.by_operation[number];
         for entry in [call, returned] {
             self.join(self.previous[entry as usize], self.next[entry as usize]);
         }
@@ -117,7 +117,7 @@ impl Events {
 
     /// Restores the entries of an operation, which must be the most recently removed one.
     pub(crate) fn unlift(&mut self, number: usize) {
-        let (call, returned) = self.of_operation[number];
+        let (call, returned) = self.by_operation[number];
         for entry in [returned, call] {
             self.join(self.previous[entry as usize], entry);
             self.join(entry, self.next[entry as usize]);
@@ -131,7 +131,7 @@ impl Events {
 
     /// The position of an operation's return, if it returned.
     pub(crate) fn returned(&self, number: usize) -> Option<Entry> {
-        let (call, returned) = self.of_operation[number];
+        let (call, returned) = self.by_operation[number];
         (returned != call).then_some(returned)
     }
 }

@@ -48,18 +48,18 @@ pub(crate) enum Step {
 /// extend the previous one, so only the new suffix is hashed.
 pub(crate) fn prepare(operations: &[&Operation]) -> Vec<Step> {
     let mut start = "";
-    let mut of_start = KvState::default();
+    let mut start_state = KvState::default();
     let mut hash = |value| {
-        of_start = match str::strip_prefix(value, start) {
-            Some(rest) => of_start.followed_by(rest),
-            None => KvState::of(value),
+        start_state = match str::strip_prefix(value, start) {
+            Some(rest) => start_state.followed_by(rest),
+            None => KvState::new(value),
         };
         start = value;
-        of_start
+        start_state
     };
     let steps = operations.iter().map(|operation| match &operation.input.action {
         Action::Get => Step::Get(operation.read().map(&mut hash)),
-        Action::Put(value) => Step::Put(KvState::of(value)),
+        Action::Put(value) => Step::Put(KvState::new(value)),
         Action::Append(value) => Step::Append(value.clone()),
     });
     steps.collect()
@@ -100,7 +100,7 @@ impl Step {
 const FACTORS: [u64; 2] = [0x9e37_79b9_7f4a_7c15, 0xd6e8_feb8_6659_fd93];
 
 impl KvState {
-    fn of(value: &str) -> Self {
+    fn new(value: &str) -> Self {
         Self::default().followed_by(value)
     }
 
@@ -164,8 +164,8 @@ mod tests {
                 after(state, KvInput::append("k", *piece))
             });
             let whole = pieces.concat();
-            assert_eq!(built, KvState::of(&whole), "{pieces:?}");
-            assert_eq!(built, after(KvState::of("old"), KvInput::put("k", whole)), "{pieces:?}");
+            assert_eq!(built, KvState::new(&whole), "{pieces:?}");
+            assert_eq!(built, after(KvState::new("old"), KvInput::put("k", whole)), "{pieces:?}");
         }
     }
 
@@ -174,7 +174,7 @@ mod tests {
         let strings = lists(&["a", "b", "\0"], 5).into_iter().map(|list| list.concat());
         let mut known = std::collections::HashMap::new();
         for string in strings {
-            let state = format!("{:?}", KvState::of(&string));
+            let state = format!("{:?}", KvState::new(&string));
             let other = known.insert(state, string.clone());
             assert_eq!(other, None, "{string:?} has the state of another string");
         }
@@ -187,7 +187,7 @@ mod tests {
         let together = steps(&texts.map(|value| (KvInput::get("k"), Some(value))));
         for (step, value) in together.iter().zip(texts) {
             let Step::Get(Some(state)) = *step else { panic!("{value:?} became {step:?}") };
-            assert_eq!(state, KvState::of(value), "{value:?}");
+            assert_eq!(state, KvState::new(value), "{value:?}");
         }
     }
 

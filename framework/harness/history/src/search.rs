@@ -143,7 +143,7 @@ impl<'h> Search<'h> {
                     self.cursor = Cursor { entry: self.events.first_pending(), limit };
                 }
                 (_, limit) => {
-                    self.note_dead_end(limit);
+                    self.record_dead_end(limit);
                     let enough = |collect: &Collect| collect.found.len() == DEAD_ENDS_MAX;
                     if self.collect.as_ref().is_some_and(enough) || !self.take_back() {
                         self.visited.clear(room);
@@ -275,7 +275,7 @@ impl<'h> Search<'h> {
     }
 
     /// Records a dead end at the return of the next get, or else at the next return.
-    fn note_dead_end(&mut self, limit: Option<Entry>) {
+    fn record_dead_end(&mut self, limit: Option<Entry>) {
         let awaited = self.awaited().and_then(|number| self.events.returned(number));
         self.furthest = self.furthest.max(awaited.or(limit));
         let Some(at) = limit else { return };

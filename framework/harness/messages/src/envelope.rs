@@ -22,7 +22,7 @@ pub enum Kind {
 impl Kind {
     /// The kind of `request`, or `None` if the paper has no such request.
     #[doc(hidden)]
-    pub fn of(request: &Request<'_>) -> Option<Self> {
+    pub fn from_request(request: &Request<'_>) -> Option<Self> {
         match request {
             Request::Vote { .. } | Request::PreVote { may_be_vote: Some(_) } => {
                 Some(Self::RequestVote)
@@ -89,12 +89,14 @@ impl Envelope<'_> {
     pub fn kind(&self) -> Option<Kind> {
         let method = self.message.method().method;
         let bytes = self.message.request_value().bytes();
-        Kind::of(&self.directory.pre_votes(self.group).read(method, &Fields::of(bytes)))
+        Kind::from_request(
+            &self.directory.pre_votes(self.group).read(method, &Fields::parse(bytes)),
+        )
     }
 
     /// The value of this field of the message, if it is a boolean.
     pub fn says(&self, field: Field) -> Option<bool> {
-        Fields::of(self.message.bytes()).says(field)
+        Fields::parse(self.message.bytes()).says(field)
     }
 
     /// The term in the request.
@@ -113,5 +115,5 @@ impl Envelope<'_> {
 
 /// The term in the request of this call.
 pub fn request_term(message: &Message<'_>) -> Option<u64> {
-    Fields::of(message.request_value().bytes()).number(Field::Term)
+    Fields::parse(message.request_value().bytes()).number(Field::Term)
 }

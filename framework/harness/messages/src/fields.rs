@@ -142,7 +142,7 @@ pub struct Fields<'a> {
 
 impl<'a> Fields<'a> {
     /// Searches an encoded message.
-    pub fn of(bytes: &'a [u8]) -> Self {
+    pub fn parse(bytes: &'a [u8]) -> Self {
         let mut fields = Self::default();
         let message = Value::new(bytes);
         if !fields.search(message, 0) {
@@ -203,15 +203,15 @@ impl<'a> Fields<'a> {
     /// If `pair` is a struct `{ index, term }` that stands for two fields of the paper, records
     /// both, and returns `true`.
     fn add_pair(&mut self, name: &'a [u8], pair: Value<'a>, depth: u8) -> bool {
-        let Some([of_index, of_term]) = Field::pair_named(name) else { return false };
+        let Some([index_field, term_field]) = Field::pair_named(name) else { return false };
         let parts = if pair.is_none() {
             Some((pair, pair))
         } else {
             pair.field("index").zip(pair.field("term"))
         };
         let Some((index, term)) = parts else { return false };
-        self.add(of_index, name, Found { value: index, depth, pair: Some(pair) });
-        self.add(of_term, name, Found { value: term, depth, pair: Some(pair) });
+        self.add(index_field, name, Found { value: index, depth, pair: Some(pair) });
+        self.add(term_field, name, Found { value: term, depth, pair: Some(pair) });
         true
     }
 

@@ -141,7 +141,7 @@ impl<'a> Request<'a> {
     /// Reads a request by the names of its fields. The method's name only decides whether the
     /// request is a pre-vote, which can look like a vote request.
     pub fn read(method: &'a str, bytes: &'a [u8]) -> Self {
-        Self::of(method, &Fields::of(bytes))
+        Self::of(method, &Fields::parse(bytes))
     }
 
     /// Like `read`, for a message whose fields have already been found.
@@ -240,7 +240,7 @@ fn has_payload(fields: &Fields<'_>) -> bool {
 
 /// The server that sends a request: its `candidate_id` or `leader_id`.
 pub fn sender(bytes: &[u8]) -> Option<usize> {
-    let fields = Fields::of(bytes);
+    let fields = Fields::parse(bytes);
     let number = fields.number(Field::CandidateId).or_else(|| fields.number(Field::LeaderId))?;
     usize::try_from(number).ok()
 }
@@ -298,7 +298,7 @@ impl<'a> Command<'a> {
 impl Reply {
     /// Reads a reply by the names of its fields.
     pub fn read(bytes: &[u8]) -> Self {
-        Self::of(&Fields::of(bytes))
+        Self::of(&Fields::parse(bytes))
     }
 
     pub(crate) fn of(fields: &Fields<'_>) -> Self {

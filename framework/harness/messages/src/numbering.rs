@@ -119,12 +119,12 @@ mod tests {
         };
         let requests = [request(first, 0, vec![7, 8]), request(second.map(Some), 1, vec![])];
         let detector = Detector::default();
-        requests.iter().for_each(|bytes| detector.learn(&Fields::of(bytes)));
+        requests.iter().for_each(|bytes| detector.learn(&Fields::parse(bytes)));
         assert!(!detector.numbering().is_guess(), "only one way to count fits");
         let mut zeros = Zeros::numbered(detector.numbering());
         requests.iter().for_each(|bytes| zeros.learn(bytes));
         for (bytes, index) in requests.iter().zip([0, 2]) {
-            let fields = Fields::of(bytes).numbered(detector.numbering());
+            let fields = Fields::parse(bytes).numbered(detector.numbering());
             let both = [Field::PrevLogIndex, Field::LeaderCommit];
             assert_eq!(both.map(|field| fields.number(field)), [Some(index); 2]);
             assert_eq!(zeros.rewrite(bytes, &both.map(|field| (field, index)), None), *bytes);
@@ -145,7 +145,7 @@ mod tests {
         {
             let append =
                 Append { prev_log_index: Some(prev), prev_log_term, entries, leader_commit: None };
-            detector.learn(&Fields::of(&encoded(&append)));
+            detector.learn(&Fields::parse(&encoded(&append)));
         }
         assert!(detector.numbering().is_guess(), "index 1 may end either request");
     }

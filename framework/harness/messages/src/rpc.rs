@@ -27,7 +27,7 @@ pub enum Rpc {
 
 impl Rpc {
     /// The numbers of this request.
-    pub fn of(request: &Request<'_>) -> Self {
+    pub fn from_request(request: &Request<'_>) -> Self {
         match request {
             Request::PreVote { .. } => Self::PreVote,
             Request::Vote { term, .. } => Self::Vote { term: *term },

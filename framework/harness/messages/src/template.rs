@@ -10,7 +10,7 @@ use crate::figure2::EntryId;
 /// How a submission writes 0 in each field, for example as `None` or as -1.
 #[derive(Clone, Default)]
 pub struct Zeros {
-    of_field: [Option<Vec<u8>>; Field::COUNT],
+    by_field: [Option<Vec<u8>>; Field::COUNT],
     /// Whether the struct `{ index, term }` of this field is `None` when there is no entry.
     is_pair_optional: [bool; Field::COUNT],
     numbering: Numbering,
@@ -35,13 +35,13 @@ impl Zeros {
 
     /// Learns from a request of the submission.
     pub fn learn(&mut self, request: &[u8]) {
-        let fields = Fields::of(request).numbered(self.numbering);
+        let fields = Fields::parse(request).numbered(self.numbering);
         for field in OPTIONAL.into_iter().filter(|field| fields.number(*field) == Some(0)) {
             let Some(found) = fields.found(field) else { continue };
             if found.pair.is_some_and(Value::is_none) {
                 self.is_pair_optional[field as usize] = true;
             } else {
-                self.of_field[field as usize] = Some(found.value.bytes().to_vec());
+                self.by_field[field as usize] = Some(found.value.bytes().to_vec());
             }
         }
     }
@@ -54,11 +54,11 @@ impl Zeros {
         numbers: &[(Field, u64)],
         payload: Option<(Field, Vec<u8>)>,
     ) -> Vec<u8> {
-        let fields = Fields::of(request);
+        let fields = Fields::parse(request);
         let mut changes = Vec::new();
         for (field, number) in numbers {
             let Some(found) = fields.found(*field) else { continue };
-            let zero = &self.of_field[*field as usize];
+            let zero = &self.by_field[*field as usize];
             changes.push(match (found.pair, zero) {
                 (Some(pair), _) if pair.is_none() => continue,
                 (Some(pair), _) if *number == 0 && self.is_pair_optional[*field as usize] => {
@@ -81,7 +81,7 @@ impl Zeros {
 /// Whether [`Zeros::rewrite`] can set every field of `request`. It cannot if a struct
 /// `{ index, term }` is `None`.
 pub fn is_complete(request: &[u8]) -> bool {
-    let fields = Fields::of(request);
+    let fields = Fields::parse(request);
     let mut found = OPTIONAL.into_iter().filter_map(|field| fields.found(field));
     found.all(|found| !found.pair.is_some_and(Value::is_none))
 }
@@ -92,7 +92,7 @@ pub fn sample_entry(request: &[u8]) -> Option<Value<'_>> {
         let command = find(*entry, "command").and_then(first_bytes).and_then(Value::as_bytes);
         command.is_some_and(|bytes| !bytes.is_empty())
     };
-    unwrapped(Fields::of(request).value(Field::Entries)?).elements()?.find(has_command)
+    unwrapped(Fields::parse(request).value(Field::Entries)?).elements()?.find(has_command)
 }
 
 /// The entries of an AppendEntries, each with its index.
@@ -100,7 +100,7 @@ pub fn entries_of(
     request: &[u8],
     numbering: Numbering,
 ) -> Option<impl Iterator<Item = (u64, Value<'_>)>> {
-    let fields = Fields::of(request).numbered(numbering);
+    let fields = Fields::parse(request).numbered(numbering);
     let entries = unwrapped(fields.value(Field::Entries)?).elements()?;
     Some((fields.number(Field::PrevLogIndex)? + 1..).zip(entries))
 }

@@ -141,9 +141,9 @@ fn after_first_election(requests: &[Vec<u8>]) -> PreVotes {
     }
     let pre_votes = PreVotes::default();
     for request in requests {
-        pre_votes.read_sent(0, 1, "request_vote", &Fields::of(request));
+        pre_votes.read_sent(0, 1, "request_vote", &Fields::parse(request));
     }
-    pre_votes.read_sent(0, 1, "append_entries", &Fields::of(&encoded(&Heartbeat::default())));
+    pre_votes.read_sent(0, 1, "append_entries", &Fields::parse(&encoded(&Heartbeat::default())));
     pre_votes
 }
 
@@ -153,11 +153,11 @@ fn the_first_election_shows_which_value_makes_a_pre_vote() {
         let known = after_first_election(&[marked(first_term, 17), marked(1, 5)]);
         assert!(known.are_used(), "it asked twice for one term");
         assert!(matches!(
-            known.read("request_vote", &Fields::of(&marked(4, 17))),
+            known.read("request_vote", &Fields::parse(&marked(4, 17))),
             Request::PreVote { may_be_vote: None }
         ));
         assert!(matches!(
-            known.read("request_vote", &Fields::of(&marked(4, 5))),
+            known.read("request_vote", &Fields::parse(&marked(4, 5))),
             Request::Vote { .. }
         ));
     }
@@ -167,7 +167,10 @@ fn the_first_election_shows_which_value_makes_a_pre_vote() {
 fn an_additional_field_makes_no_pre_vote() {
     let known = after_first_election(&[marked(1, 7), marked(2, 8)]);
     assert!(!known.are_used(), "it asked once in each term");
-    assert!(matches!(known.read("request_vote", &Fields::of(&marked(4, 7))), Request::Vote { .. }));
+    assert!(matches!(
+        known.read("request_vote", &Fields::parse(&marked(4, 7))),
+        Request::Vote { .. }
+    ));
 }
 
 #[test]
@@ -190,9 +193,9 @@ fn after_a_named_pre_vote_the_first_election_is_no_guess() {
     let known = PreVotes::default();
     let request = marked(1, 7);
     assert!(matches!(
-        known.read("request_vote", &Fields::of(&request)),
+        known.read("request_vote", &Fields::parse(&request)),
         Request::PreVote { may_be_vote: Some(_) }
     ));
-    known.read_sent(0, 1, "pre_vote", &Fields::of(&request));
-    assert!(matches!(known.read("request_vote", &Fields::of(&request)), Request::Vote { .. }));
+    known.read_sent(0, 1, "pre_vote", &Fields::parse(&request));
+    assert!(matches!(known.read("request_vote", &Fields::parse(&request)), Request::Vote { .. }));
 }

@@ -50,7 +50,7 @@ impl<'a> Transit<'a> {
         let bytes = message.request_value().bytes();
         let pre_votes = self.directory.pre_votes(to.group);
         let sender = if *stage == Stage::RequestSent { peer } else { None };
-        let fields = Fields::of(bytes);
+        let fields = Fields::parse(bytes);
         if sender.is_some() {
             self.directory.detector.learn(&fields);
         }
@@ -68,7 +68,8 @@ impl<'a> Transit<'a> {
 
     /// The message as a reply of Raft.
     pub fn reply(&self) -> Reply {
-        let fields = || Fields::of(self.event.message.bytes()).numbered(self.directory.numbering());
+        let fields =
+            || Fields::parse(self.event.message.bytes()).numbered(self.directory.numbering());
         *self.reply.get_or_init(|| Reply::of(&fields()))
     }
 }

@@ -18,7 +18,7 @@ const NUMBERS: [&str; 8] = [
 
 /// Describes the first unreadable field of a message: its name, its value, and the expected type.
 pub fn unreadable_value(message: &[u8]) -> Option<String> {
-    let fields = Fields::of(message);
+    let fields = Fields::parse(message);
     let describe = |name: &str, value: Value<'_>, wanted: &str| {
         format!("`{name}` is {}, and not {wanted}", in_brief(value))
     };

@@ -15,7 +15,7 @@ pub(crate) struct Columns {
 impl Columns {
     /// Gives each group one column. Only the group that contains the lane `open` gets one for each
     /// server.
-    pub(crate) fn of(whole: &Picture, open: Option<usize>) -> Self {
+    pub(crate) fn new(whole: &Picture, open: Option<usize>) -> Self {
         let mut names = Vec::new();
         let mut spans = Vec::<Range<usize>>::new();
         for group in &whole.groups {
@@ -30,16 +30,16 @@ impl Columns {
             }
         }
         let column = |lane| spans.iter().position(|it| it.contains(&lane)).unwrap_or(spans.len());
-        let of_lane: Vec<usize> = (0..=whole.servers).map(column).collect();
+        let by_lane: Vec<usize> = (0..=whole.servers).map(column).collect();
 
         let mut states = vec![Change::default(); whole.servers + 1];
         let mut picture = Picture { servers: spans.len(), groups: Vec::new(), ..whole.clone() };
         for event in &mut picture.events {
             states[event.lane].then(Change { log: None, ..event.now.clone() });
-            if let Some(span) = spans.get(of_lane[event.lane]).filter(|span| 1 < span.len()) {
+            if let Some(span) = spans.get(by_lane[event.lane]).filter(|span| 1 < span.len()) {
                 fold(event, event.lane - span.start, &states[span.clone()]);
             }
-            event.lane = of_lane[event.lane];
+            event.lane = by_lane[event.lane];
             event.lost.clear(); // These are lane numbers, not column numbers.
         }
         Self { picture, names }

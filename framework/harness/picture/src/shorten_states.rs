@@ -54,15 +54,15 @@ fn keep(all: &[StateUpdate], stays: impl Fn(usize) -> bool) -> Vec<StateUpdate> 
     let mut kept = Vec::new();
     for (place, update) in all.iter().enumerate() {
         let known = states.entry((update.lane, &update.state)).or_default();
-        let of_kind =
+        let with_kind =
             |kind, fields| StateUpdate { kind, fields, source: String::new(), ..update.clone() };
         if stays(place) {
             if known.is_in_gap && update.kind == UpdateKind::Write {
-                kept.push(of_kind(UpdateKind::Whole, known.fields.clone()));
+                kept.push(with_kind(UpdateKind::Whole, known.fields.clone()));
             }
             kept.push(update.clone());
         } else if !known.is_in_gap {
-            kept.push(of_kind(UpdateKind::Unknown, Vec::new()));
+            kept.push(with_kind(UpdateKind::Unknown, Vec::new()));
         }
         known.is_in_gap = !stays(place);
         if update.kind != UpdateKind::Write {

@@ -20,13 +20,13 @@ impl Picture {
             place.source = source(place, &read).unwrap_or_default();
         }
         let facts = self.report.iter().flat_map(|it| it.facts.iter().chain(&it.trail));
-        let of_facts = facts.filter_map(|fact| fact.source.as_ref());
+        let fact_sources = facts.filter_map(|fact| fact.source.as_ref());
         let changes = self.report.iter().flat_map(|it| &it.trail).flat_map(|fact| &fact.changes);
-        let of_changes = changes.filter_map(|change| change.source.as_ref());
-        let of_events = self.events.iter().rev().map(|event| &event.source);
-        let of_states = self.states.iter().rev().map(|update| &update.source);
+        let change_sources = changes.filter_map(|change| change.source.as_ref());
+        let event_sources = self.events.iter().rev().map(|event| &event.source);
+        let state_sources = self.states.iter().rev().map(|update| &update.source);
         let mut known = BTreeSet::new();
-        let places = of_facts.chain(of_changes).chain(of_events).chain(of_states);
+        let places = fact_sources.chain(change_sources).chain(event_sources).chain(state_sources);
         let places = places.filter(|place| known.insert(*place)).take(EXCERPTS_MAX);
         let excerpt = |place: &String| match &self.report {
             Some(report) if report.focus.contains(place) => {

@@ -75,7 +75,7 @@ pub fn trace(picture: &Picture, view: &View) -> String {
     let end = picture.events.last().map_or(0, |event| event.at);
     let owners = picture.shards.iter().flat_map(|shards| config_lines(shards, end));
     let owners: String = owners.map(|line| line + "\n").collect();
-    let Columns { picture, names } = Columns::of(picture, view.server);
+    let Columns { picture, names } = Columns::new(picture, view.server);
     owners + &in_columns(&picture, &View { server: None, ..view.clone() }, &names)
 }
 

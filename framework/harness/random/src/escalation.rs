@@ -27,7 +27,7 @@ const END: Duration = Duration::from_secs(90);
 /// it last, because it does not heal its faults.
 pub fn escalate(cluster: &Cluster) {
     let culprits = cluster.referee().with_findings(|findings| {
-        let latent = findings.warnings.iter().filter(|it| it.breach.severity == Severity::Hazard);
+        let latent = findings.warnings.iter().filter(|it| it.breach.severity == Severity::Latent);
         Vec::from_iter(latent.filter_map(|it| it.act.as_ref()?.server()))
     });
     if culprits.is_empty() || cluster.len() < 3 || clock() != Some(Clock::Virtual) {

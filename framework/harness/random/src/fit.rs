@@ -32,7 +32,7 @@ pub(crate) enum Fit {
 
 impl Fit {
     /// Classifies `request` for a receiver that is in `term` and has `log`.
-    pub(crate) fn of(request: Request, leaders: &[Leader], term: u64, log: &[u64]) -> Self {
+    pub(crate) fn new(request: Request, leaders: &[Leader], term: u64, log: &[u64]) -> Self {
         let (leader, prev, last) = match request {
             Request::Vote { term: asked, last, .. } => {
                 let own = entry_at(log, log.len());

@@ -226,7 +226,7 @@ impl Generator {
         if self.is_absent {
             return;
         }
-        let fit = Fit::of(request, &self.history.leaders, self.follower_term, &self.follower);
+        let fit = Fit::new(request, &self.history.leaders, self.follower_term, &self.follower);
         self.fit = Some(fit);
         self.follow(request);
         let mut events = vec![Event::Arrives(request)];

@@ -69,7 +69,7 @@ fn check_logs<K: GroupKind>(
     breach: Breach,
     why: &str,
 ) {
-    let size = |server| StateSize::of(group, server, measure);
+    let size = |server| StateSize::measure(group, server, measure);
     let too_large = || servers.iter().find(|server| most < size(**server).bytes);
     // Skip the wait once this violation is known: repeated timeouts could exceed the test's time
     // limit.

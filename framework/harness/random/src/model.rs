@@ -76,7 +76,7 @@ impl Model {
         self.held_at_restart = Some(self.last_held());
     }
 
-    fn note_sent(&mut self, term: u64) {
+    fn record_sent(&mut self, term: u64) {
         self.term_sent = self.term_sent.max(term);
         self.term_heard = self.term_heard.max(term);
     }
@@ -167,7 +167,7 @@ impl Model {
         // fell.
         let is_lower = answer.told_term < known && ![0, term].contains(&answer.told_term);
         self.term = known.max(if answer.yes { term } else { 0 }).max(answer.told_term);
-        self.note_sent(term);
+        self.record_sent(term);
         if answer.yes && term < known {
             return Err(Violation::new(
                 self.unless_forgotten(Breach::STALE_TERM_ACCEPTED, term),
@@ -195,7 +195,7 @@ impl Model {
 
     /// Records a vote request of `term` that got no reply. The server may have voted.
     pub(crate) fn may_vote(&mut self, term: u64) {
-        self.note_sent(term);
+        self.record_sent(term);
     }
 
     /// Checks the server's reply to a `candidate` of `term`, whose log ends at `last`.
@@ -264,7 +264,7 @@ impl Model {
     /// Records that the entries of `leader` after `prev` up to `last` got no reply. The server may
     /// have appended them.
     pub(crate) fn may_take(&mut self, leader: &Leader, prev: usize, last: usize, commit: usize) {
-        self.note_sent(leader.term);
+        self.record_sent(leader.term);
         let taken = self.logs_after(leader, prev, last);
         if self.term <= leader.term && !taken.is_empty() {
             self.possible.extend(taken);

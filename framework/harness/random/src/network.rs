@@ -139,7 +139,7 @@ impl<K: GroupKind> NetworkFaults<K> {
     }
 
     pub(crate) fn hold(&mut self, server: usize, occasions: &[Occasion], random: &mut Random) {
-        let (calls, of_calls) = pick(
+        let (calls, description) = pick(
             random,
             &[
                 (Calls::All, ""),
@@ -157,7 +157,7 @@ impl<K: GroupKind> NetworkFaults<K> {
         let messages = if are_requests { "requests" } else { "replies" };
         let way = if are_requests == is_caller { "from" } else { "to" };
         self.say(format!(
-            "the next {} of {messages}{of_calls} {way} server {server} are held {}",
+            "the next {} of {messages}{description} {way} server {server} are held {}",
             seconds(window),
             release.describe()
         ));

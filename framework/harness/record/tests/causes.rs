@@ -34,15 +34,15 @@ fn a_proven_rule_joins_its_guesses_and_a_symptom_joins_the_rest() {
 #[test]
 fn symptoms_of_one_family_are_one_cause() {
     let family = Some("a write is missing".to_owned());
-    let of_family = |symptom| Failure { family: family.clone(), ..failure(symptom, None, None, 0) };
+    let in_family = |symptom| Failure { family: family.clone(), ..failure(symptom, None, None, 0) };
     let all =
-        [of_family("it is lost"), failure("it is doubled", None, None, 0), of_family("it is late")];
+        [in_family("it is lost"), failure("it is doubled", None, None, 0), in_family("it is late")];
     let members: Vec<_> =
         causes(&all.each_ref(), |_| ()).into_iter().map(|it| it.members).collect();
     assert_eq!(members, [vec![0, 2], vec![1]]);
 }
 
-fn of_test(test: &str, broken: Option<&str>, suspects: &[&str]) -> Failure {
+fn failure_in(test: &str, broken: Option<&str>, suspects: &[&str]) -> Failure {
     let suspects = suspects.iter().map(|id| (*id).to_owned()).collect();
     Failure { test: test.to_owned(), suspects, ..failure(test, broken, None, 0) }
 }
@@ -50,12 +50,12 @@ fn of_test(test: &str, broken: Option<&str>, suspects: &[&str]) -> Failure {
 #[test]
 fn a_symptom_that_a_clearer_one_explains_stands_below_it() {
     let all = [
-        of_test("3A::hangs", None, &["K2"]),
-        of_test("2C::differs", None, &["C2", "P1"]),
-        of_test("2X::unsaved", Some("P1"), &["P1"]),
-        of_test("2X::kill", Some("S5"), &["S5"]),
-        of_test("1A::maybe", Some("V6"), &["V6"]),
-        of_test("3B::panics", None, &[]),
+        failure_in("3A::hangs", None, &["K2"]),
+        failure_in("2C::differs", None, &["C2", "P1"]),
+        failure_in("2X::unsaved", Some("P1"), &["P1"]),
+        failure_in("2X::kill", Some("S5"), &["S5"]),
+        failure_in("1A::maybe", Some("V6"), &["V6"]),
+        failure_in("3B::panics", None, &[]),
     ];
     let found = causes(&all.each_ref(), |_| ());
     let members: Vec<_> = found.iter().map(|cause| cause.members.clone()).collect();
@@ -67,8 +67,10 @@ fn a_symptom_that_a_clearer_one_explains_stands_below_it() {
 #[test]
 fn a_bug_of_the_controller_explains_no_failure_of_the_groups() {
     let count = |suspects| {
-        let all =
-            [of_test("4X::query", Some("G3"), &["G3", "K2"]), of_test("4B::hang", None, suspects)];
+        let all = [
+            failure_in("4X::query", Some("G3"), &["G3", "K2"]),
+            failure_in("4B::hang", None, suspects),
+        ];
         causes(&all.each_ref(), |_| ()).len()
     };
     assert_eq!(count(&["M8", "K2"]), 2);
@@ -100,9 +102,9 @@ fn the_example_has_a_trail_if_any_failure_of_its_cause_has() {
 #[test]
 fn two_proven_rules_are_two_causes_even_if_each_suspects_the_other() {
     let all = [
-        of_test("2B::a", Some("E5"), &["E5", "E7"]),
-        of_test("2B::b", Some("E7"), &["E7", "E5"]),
-        of_test("3X::c", Some("K7"), &["K7"]),
+        failure_in("2B::a", Some("E5"), &["E5", "E7"]),
+        failure_in("2B::b", Some("E7"), &["E7", "E5"]),
+        failure_in("3X::c", Some("K7"), &["K7"]),
     ];
     assert_eq!(causes(&all.each_ref(), |_| ()).len(), 3);
 }
@@ -157,17 +159,18 @@ fn the_last_words_of_the_watchdog_become_the_headline() {
 #[test]
 fn harm_comes_before_a_minor_cause() {
     let minor = Some(Minor { kind: MinorKind::Latent, rules: Vec::new(), risk: String::new() });
-    let habit = |test| Failure { minor: minor.clone(), ..of_test(test, Some("P1"), &["P1"]) };
-    let all = [habit("2X::a"), habit("2R::b"), of_test("2C::c", None, &["C1", "P1"])];
+    let habit = |test| Failure { minor: minor.clone(), ..failure_in(test, Some("P1"), &["P1"]) };
+    let all = [habit("2X::a"), habit("2R::b"), failure_in("2C::c", None, &["C1", "P1"])];
     let found = causes(&all.each_ref(), |_| ());
     assert_eq!(Vec::from_iter(found.into_iter().map(|it| it.members)), [vec![2], vec![0, 1]]);
 }
 
 #[test]
 fn safety_outranks_liveness_however_many_tests_hang() {
-    let hangs = |test| Failure { symptom: "it hangs".to_owned(), ..of_test(test, None, &["J7"]) };
+    let hangs =
+        |test| Failure { symptom: "it hangs".to_owned(), ..failure_in(test, None, &["J7"]) };
     for (is_safety, title) in [(true, "5R::unsafe"), (false, "it hangs")] {
-        let single = Failure { is_safety, ..of_test("5R::unsafe", None, &["J7"]) };
+        let single = Failure { is_safety, ..failure_in("5R::unsafe", None, &["J7"]) };
         let found = causes(&[&hangs("5C::a"), &hangs("5C::b"), &single], |_| ());
         assert_eq!(Vec::from_iter(found.iter().map(|it| &it.title)), [title]);
     }
@@ -176,15 +179,15 @@ fn safety_outranks_liveness_however_many_tests_hang() {
 #[test]
 fn a_hang_of_raft_explains_a_hang_of_the_service_but_no_wrong_value() {
     for (is_safety, count) in [(false, 1), (true, 2)] {
-        let service = Failure { is_safety, ..of_test("3A::a", None, &["K3"]) };
-        assert_eq!(causes(&[&of_test("2B::a", None, &["R3"]), &service], |_| ()).len(), count);
+        let service = Failure { is_safety, ..failure_in("3A::a", None, &["K3"]) };
+        assert_eq!(causes(&[&failure_in("2B::a", None, &["R3"]), &service], |_| ()).len(), count);
     }
 }
 
 #[test]
 fn a_violation_is_not_listed_below_its_own_effect() {
-    let unsaved = of_test("2X::unsaved", None, &["N2"]);
-    let mut effect = of_test("2D::gap", None, &["N2"]);
+    let unsaved = failure_in("2X::unsaved", None, &["N2"]);
+    let mut effect = failure_in("2D::gap", None, &["N2"]);
     let shown = |effect: &Failure| {
         let cause = causes(&[effect, &unsaved], |_| ()).remove(0);
         (cause.title, cause.consequences.len())

@@ -26,41 +26,41 @@ pub(crate) const RULES: &[Rule] = &[
 ];
 
 breaches! {
-    ENTRIES_DIFFER: Hazard of ["A2", "A4"], suggests ["A4", "A2", "A3", "P2", "C7"], follows Actor,
+    ENTRIES_DIFFER: Latent of ["A2", "A4"], suggests ["A4", "A2", "A3", "P2", "C7"], follows Actor,
         "two different entries have the same index and term";
-    LEADER_REWROTE_LOG: Hazard of ["A2", "L3"], suggests ["A2", "L3", "A6", "C7"], follows Actor,
+    LEADER_REWROTE_LOG: Latent of ["A2", "L3"], suggests ["A2", "L3", "A6", "C7"], follows Actor,
         "a leader changes an entry that it has sent";
-    SUCCESS_BEYOND_END: Hazard of ["A1", "A3"], proves ["A3", "A1", "A4"], follows Actor,
+    SUCCESS_BEYOND_END: Latent of ["A1", "A3"], proves ["A3", "A1", "A4"], follows Actor,
         "a follower accepts entries after one that it does not have";
-    SUCCESS_AT_OTHER_TERM: Hazard of ["A1", "A4"], proves ["A4", "A1", "A3"], follows Actor,
+    SUCCESS_AT_OTHER_TERM: Latent of ["A1", "A4"], proves ["A4", "A1", "A3"], follows Actor,
         "a follower accepts entries after one of another term";
-    ACCEPTS_WITHOUT_MATCH: Hazard of ["A3", "A4"], suggests ["A4", "A3", "A2", "A1", "N5", "P1"],
+    ACCEPTS_WITHOUT_MATCH: Latent of ["A3", "A4"], suggests ["A4", "A3", "A2", "A1", "N5", "P1"],
         follows Actor, "a follower accepts entries after one that is not in its log";
-    HEARTBEAT_UNCHECKED: Hazard of ["A1", "A4"], proves ["A1", "A4", "A3"], follows Actor,
+    HEARTBEAT_UNCHECKED: Latent of ["A1", "A4"], proves ["A1", "A4", "A3"], follows Actor,
         "a follower accepts a heartbeat that does not match its log";
-    VOTE_WITH_WRONG_LOG: Hazard of ["A2", "E6"], suggests ["A2", "E6", "L5"], follows Actor,
+    VOTE_WITH_WRONG_LOG: Latent of ["A2", "E6"], suggests ["A2", "E6", "L5"], follows Actor,
         "a server votes for a log that lacks entries which it has acknowledged or sent";
-    REPLACED_ENTRY_KEPT: Hazard of ["A2", "A4"], proves ["A2", "A4"], follows Actor,
+    REPLACED_ENTRY_KEPT: Latent of ["A2", "A4"], proves ["A2", "A4"], follows Actor,
         "a follower claims old entries after one of a later leader";
-    STALE_LEADER_ACCEPTED: Hazard of ["A6", "E10"], proves ["E10", "A6"], follows Actor,
+    STALE_LEADER_ACCEPTED: Latent of ["A6", "E10"], proves ["E10", "A6"], follows Actor,
         "a server accepts entries from the leader of an earlier term";
-    ENTRIES_LOST: Hazard of ["A2", "N5"], suggests ["A2", "N5", "L5"], follows Actor,
+    ENTRIES_LOST: Latent of ["A2", "N5"], suggests ["A2", "N5", "L5"], follows Actor,
         "a follower acts as if it had lost entries that it has acknowledged";
-    CONFLICT_KEPT: Hazard of ["P1"] + unsaved, suggests ["A2", "P1"], follows Actor,
+    CONFLICT_KEPT: Latent of ["P1"] + unsaved, suggests ["A2", "P1"], follows Actor,
         "a follower acknowledges a conflicting entry, and saves nothing";
-    NEW_ENTRY_LOST: Hazard of ["A2"], proves ["A2"], follows Actor,
+    NEW_ENTRY_LOST: Latent of ["A2"], proves ["A2"], follows Actor,
         "a follower acknowledges a new entry, and then denies that it has it";
-    APPLIED_UNVERIFIED: Hazard of ["A5", "A6"], suggests ["A5", "A6", "A1"], follows Actor,
+    APPLIED_UNVERIFIED: Latent of ["A5", "A6"], suggests ["A5", "A6", "A1"], follows Actor,
         "a follower applies an entry that no message has confirmed";
-    ENTRY_MOVED: Hazard of ["A1", "A3"], suggests ["A3", "A1", "C3"], follows Actor,
+    ENTRY_MOVED: Latent of ["A1", "A3"], suggests ["A3", "A1", "C3"], follows Actor,
         "a server applies a command at another index than the one it was sent for";
-    STALE_COMMIT_ADOPTED: Hazard of ["A5", "A6"], suggests ["A6", "A5", "E10"], follows Actor,
+    STALE_COMMIT_ADOPTED: Latent of ["A5", "A6"], suggests ["A6", "A5", "E10"], follows Actor,
         "a server applies an entry that only a former leader has called committed";
-    STALE_LEADER_OBEYED: Hazard of ["A6", "E10"], suggests ["A6", "E10", "A5", "A1"], follows Actor,
+    STALE_LEADER_OBEYED: Latent of ["A6", "E10"], suggests ["A6", "E10", "A5", "A1"], follows Actor,
         "a server's log or commit index is wrong after requests of a former leader";
-    STALE_ENTRIES_STORED: Hazard of ["A2", "A6"], suggests ["A6", "A2", "E10"], follows Actor,
+    STALE_ENTRIES_STORED: Latent of ["A2", "A6"], suggests ["A6", "A2", "E10"], follows Actor,
         "a follower acts as if it had lost entries, after a request of a former leader";
-    STAND_IN_TERM: Letter, suggests ["N7", "A1"], follows Actor,
+    STAND_IN_TERM: Deviation, suggests ["N7", "A1"], follows Actor,
         "a heartbeat names a committed entry with another term";
     COMMIT_WENT_BACK: Harm, suggests ["A7", "C3", "S2"], follows Actor,
         "a server applies entries again after a message with a lower commit index";

@@ -57,7 +57,7 @@ pub struct Description {
     /// of these rules. This list decides grades, so it is kept apart from `rules`, which is only
     /// advice.
     #[doc(hidden)]
-    pub hazard_of: &'static [&'static str],
+    pub latent_for: &'static [&'static str],
     /// Whether the violation's only evidence is that a server did not save something.
     #[doc(hidden)]
     pub is_missing_save: bool,
@@ -139,16 +139,16 @@ pub enum Severity {
     Limit,
     /// A latent violation: in some Rafts, it leads to harm. It fails the targeted tests that name it,
     /// and the randomized tests.
-    Hazard,
+    Latent,
     /// A deviation from the paper. It fails only the targeted tests that name it.
-    Letter,
+    Deviation,
 }
 
 /// Declares kinds of violation. All properties of a kind are in its declaration, and no other list
 /// classifies it. Only `+`, `(amount)`, `family`, `moves`, `lab_only` and `hint` are optional:
 ///
 /// ```text
-/// NAME: Harm | Limit | Hazard of [RULES] | Letter  + cost | unsaved | own_limit  (amount),
+/// NAME: Harm | Limit | Latent of [RULES] | Deviation  + cost | unsaved | own_limit  (amount),
 ///     proves | suggests | fits [RULES], follows TRAIL,
 ///     "symptom", family FAMILY, moves LIST, lab_only(REQUIREMENT | no), hint "advice";
 /// ```
@@ -164,14 +164,14 @@ macro_rules! breaches {
     (@marks own_limit) => { (false, false, true) };
     (@amount) => { false };
     (@amount amount) => { true };
-    (@hazard_of Hazard) => { compile_error!("write `Hazard of [RULES]`: whose tests does it fail?") };
-    (@hazard_of $severity:ident) => { [] };
-    (@hazard_of $severity:ident $rules:tt) => { $rules };
+    (@latent_for Latent) => { compile_error!("write `Latent of [RULES]`: whose tests does it fail?") };
+    (@latent_for $severity:ident) => { [] };
+    (@latent_for $severity:ident $rules:tt) => { $rules };
     (@lab_only $severity:ident [$($mark:ident)?] no) => { None };
     (@lab_only $severity:ident [$($mark:ident)?] $own:ident) => { Some(crate::LabOnly::$own) };
     (@lab_only $severity:ident [cost]) => { Some(crate::LabOnly::Limit) };
     (@lab_only $severity:ident [own_limit]) => { Some(crate::LabOnly::Limit) };
-    (@lab_only Letter [$($mark:ident)?]) => { Some(crate::LabOnly::NoDeviation) };
+    (@lab_only Deviation [$($mark:ident)?]) => { Some(crate::LabOnly::NoDeviation) };
     (@lab_only $severity:ident [$($mark:ident)?]) => { None };
     (@option) => { None };
     (@option $value:expr) => { Some($value) };
@@ -194,7 +194,7 @@ macro_rules! breaches {
                 is_missing_save: breaches!(@marks $($mark)?).1,
                 is_own_limit: breaches!(@marks $($mark)?).2,
                 is_amount: breaches!(@amount $($amount)?),
-                hazard_of: &breaches!(@hazard_of $severity $($priced)?),
+                latent_for: &breaches!(@latent_for $severity $($priced)?),
                 trail: crate::Trail::$trail,
                 family: breaches!(@option $(crate::breach::Family::$family)?),
                 move_rules: breaches!(@option $(crate::m_moves::$moves)?),
@@ -241,6 +241,6 @@ impl Breach {
     /// Whether the checkers' knowledge of the servers is still valid after this violation. A
     /// missing save changes nothing until a server restarts.
     pub(crate) fn keeps_facts(self) -> bool {
-        self.severity == Severity::Letter || self.is_missing_save
+        self.severity == Severity::Deviation || self.is_missing_save
     }
 }

@@ -52,25 +52,25 @@ breaches! {
     DELIVERED_AGAIN: Harm, proves ["C3", "N4", "N8", "S2"], follows Actor,
         "a server applies an entry that its service already has",
         hint "last_applied never goes back: look at each line that sets it";
-    COMMIT_WITHOUT_MAJORITY: Hazard of ["C2", "C5"], proves ["C2", "C5", "C6", "R1"], follows Actor,
+    COMMIT_WITHOUT_MAJORITY: Latent of ["C2", "C5"], proves ["C2", "C5", "C6", "R1"], follows Actor,
         "a leader commits an entry that no majority has acknowledged",
         hint "count more than half of all servers, and each only for the entries that it has \
               acknowledged";
-    COMMIT_UNACKNOWLEDGED: Hazard of ["C2", "C6"], proves ["C2", "C6", "C5", "R1"], follows Actor,
+    COMMIT_UNACKNOWLEDGED: Latent of ["C2", "C6"], proves ["C2", "C6", "C5", "R1"], follows Actor,
         "a leader commits an entry that no follower has acknowledged",
         hint "count more than half of all servers, and a follower only after a success, up to the \
               last entry of that request";
-    COMMIT_OF_OLD_TERM: Hazard of ["C1"], proves ["C1"], follows Actor,
+    COMMIT_OF_OLD_TERM: Latent of ["C1"], proves ["C1"], follows Actor,
         "a leader commits an entry of an older term by counting its replicas";
-    OLD_ENTRY_APPLIED: Hazard of ["C1", "C2"], suggests ["C1", "C2", "C6", "E12"], follows Actor,
+    OLD_ENTRY_APPLIED: Latent of ["C1", "C2"], suggests ["C1", "C2", "C6", "E12"], follows Actor,
         "a leader applies an entry of an older term before a majority has one of its own";
-    COMMITTED_OVERWRITTEN: Hazard of ["C1", "E6"], suggests ["C1", "E6", "A2", "P1"], follows Actor,
+    COMMITTED_OVERWRITTEN: Latent of ["C1", "E6"], suggests ["C1", "E6", "A2", "P1"], follows Actor,
         "a committed entry is replaced";
-    APPLIED_UNCOMMITTED: Hazard of ["C2", "C3"], suggests ["C3", "C2", "C1"], follows Actor,
+    APPLIED_UNCOMMITTED: Latent of ["C2", "C3"], suggests ["C3", "C2", "C1"], follows Actor,
         "a server applies an entry that it cannot know to be committed";
-    APPLIED_FROM_NOWHERE: Hazard of ["C3", "L1"], suggests ["C3", "L1"], follows Actor,
+    APPLIED_FROM_NOWHERE: Latent of ["C3", "L1"], suggests ["C3", "L1"], follows Actor,
         "a server applies something that it never received";
-    REFUSED_COMMAND_APPLIED: Hazard of ["C3", "C7"], proves ["C7", "C3"], follows Actor,
+    REFUSED_COMMAND_APPLIED: Latent of ["C3", "C7"], proves ["C7", "C3"], follows Actor,
         "a server applies a command that its `start` has refused";
     REFUSED_BUT_COMMITTED: Harm, suggests ["C7"], follows Actor,
         "a command takes effect although `start` has refused it";
@@ -78,14 +78,14 @@ breaches! {
         "a server applies a command that no `start` has accepted";
     APPLIED_AT_OTHER_INDEX: Harm, fits ["C7", "C3", "A2", "A3", "N1", "L3"], follows Actor,
         "a server applies a command at another index than `start` has returned";
-    START_MISPLACED: Hazard of ["C7", "L3"], suggests ["C7", "L3"], follows Actor,
+    START_MISPLACED: Latent of ["C7", "L3"], suggests ["C7", "L3"], follows Actor,
         "a leader sends another command than `start` promised for that index";
     NOT_APPLIED_IN_SILENCE: Limit, suggests ["C4", "S2", "N8", "A5"], follows Entry,
         "a server does not apply an entry that it can know to be committed", family NOT_APPLIED;
     CALL_HANGS: Limit, suggests ["C7", "L4", "S3"], follows Actor,
         "a call to a server does not return",
         hint "`start`, `state` and `snapshot` must not wait for a reply, a commit or the apply channel";
-    FOLLOWER_APPENDED: Hazard of ["C7", "P2"], suggests ["C7", "P2"], follows Actor,
+    FOLLOWER_APPENDED: Latent of ["C7", "P2"], suggests ["C7", "P2"], follows Actor,
         "a server names or applies an entry that no leader has accepted";
 }
 

@@ -127,7 +127,7 @@ impl Checkers {
     }
 
     /// The first latent violation, if the group has survived it many times. It may then be harmless.
-    pub fn frequent_hazard(&self) -> Option<Breach> {
+    pub fn frequent_latent(&self) -> Option<Breach> {
         const REPEATS_MIN: u32 = 10;
         let (breach, count) = self.shared.cluster.lock().repeats?;
         (REPEATS_MIN <= count).then_some(breach)
@@ -178,7 +178,7 @@ impl Checkers {
     }
 
     /// The current incarnation of `server`, and the lowest term that it may return now.
-    pub fn ask(&self, server: usize) -> (ServerIncarnation, u64) {
+    pub fn incarnation_and_term(&self, server: usize) -> (ServerIncarnation, u64) {
         self.look_up(|it| (it.present(server), it.servers[server].terms.returned_min(now())))
     }
 
@@ -249,7 +249,7 @@ impl WatchedCluster {
         self.is_spoilt = !breach.keeps_facts();
         self.repeats = self.is_spoilt.then_some((breach, 0));
         if breach.is_missing_save
-            && breach.severity == Severity::Hazard
+            && breach.severity == Severity::Latent
             && let Some(server) = violation.act.as_deref().and_then(|act| act.server())
         {
             // A later save makes up for a missed one, but cannot bring a lost snapshot back.
@@ -350,6 +350,6 @@ impl SaveObserver for Saves {
 
     fn changed(&self, change: SaveChange) {
         *self.change.lock() = Some(change);
-        self.checkers.shared.cluster.lock().observations.servers[self.server].saved.note(change);
+        self.checkers.shared.cluster.lock().observations.servers[self.server].saved.record(change);
     }
 }

@@ -59,7 +59,7 @@ breaches! {
         "no agreement: a leader does not step down after it has heard from a server in a later term";
     LEADER_OF_MINORITY: Harm, proves ["E7"], follows Actor,
         "a minority elects a leader";
-    OLD_COPIES_COUNTED: Hazard of ["C2", "E12"], proves ["C2", "E12", "R1", "C5"], follows Actor,
+    OLD_COPIES_COUNTED: Latent of ["C2", "E12"], proves ["C2", "E12", "R1", "C5"], follows Actor,
         "a leader commits an entry that no majority has acknowledged in this term",
         hint "set each match_index to 0 whenever you win an election";
     NO_TERM: Harm, suggests ["E2"], follows Actor,
@@ -76,45 +76,45 @@ breaches! {
         "no agreement: no server accepts a command";
     LEADER_REPLACED: Limit, fits ["E9", "S3", "S1", "R3", "E1", "L4"], follows Candidacy,
         "no agreement: another election begins";
-    TWO_VOTES: Hazard of ["E5", "E8"], proves ["E5", "E8", "L2", "L5"], follows Actor,
+    TWO_VOTES: Latent of ["E5", "E8"], proves ["E5", "E8", "L2", "L5"], follows Actor,
         "a server votes twice in one term",
         hint "record each vote, also that of a candidate for itself, and forget it only when the \
               term rises";
-    SPARE_VOTE: Letter, proves ["E5", "E8"], follows Actor,
+    SPARE_VOTE: Deviation, proves ["E5", "E8"], follows Actor,
         "a server votes again after its first candidate has lost";
-    STRAY_VOTE_REQUEST: Letter, suggests ["E5", "L5", "E8"], follows Actor,
+    STRAY_VOTE_REQUEST: Deviation, suggests ["E5", "L5", "E8"], follows Actor,
         "a server asks for votes in a term in which it votes for another server";
-    VOTE_IN_OLD_TERM: Hazard of ["E3", "E10"], proves ["E10", "E3"], follows Actor,
+    VOTE_IN_OLD_TERM: Latent of ["E3", "E10"], proves ["E10", "E3"], follows Actor,
         "a server votes in a term that it has left";
-    VOTE_FOR_STALE_LOG: Hazard of ["E6", "N7"], suggests ["E6", "N7"], follows Actor,
+    VOTE_FOR_STALE_LOG: Latent of ["E6", "N7"], suggests ["E6", "N7"], follows Actor,
         "a server votes for a candidate whose log is behind its own acknowledged entries";
-    LEADER_WITHOUT_VOTES: Hazard of ["E7", "L5"], proves ["E7", "L5", "E8"], follows Actor,
+    LEADER_WITHOUT_VOTES: Latent of ["E7", "L5"], proves ["E7", "L5", "E8"], follows Actor,
         "a server acts as a leader without the votes of a majority",
         hint "send AppendEntries only after more than half of `peers.len()` have voted in this \
               term, and count each voter once";
-    TERM_FELL: Hazard of ["E3", "E10"], suggests ["E10", "E3", "L3"], follows Actor,
+    TERM_FELL: Latent of ["E3", "E10"], suggests ["E10", "E3", "L3"], follows Actor,
         "a server acts in an earlier term than it has seen";
-    TERM_NOT_ADOPTED: Letter, suggests ["E3", "E10"], follows Actor,
+    TERM_NOT_ADOPTED: Deviation, suggests ["E3", "E10"], follows Actor,
         "a server answers a request of a later term with its old term";
     // Not `lab_only`: even in MIT's tests, a follower that is still in the old term would accept
     // those entries.
-    DEPOSED_LEADER_SPEAKS: Letter of ["E3", "E10"], suggests ["E3", "E10", "R2"], follows Actor,
+    DEPOSED_LEADER_SPEAKS: Deviation of ["E3", "E10"], suggests ["E3", "E10", "R2"], follows Actor,
         "a replaced leader sends another log in its old term", lab_only(no),
         hint "step down for a later term; build each request, with a copy of its entries, while \
               you hold the lock and lead";
-    CANDIDACY_CLAIMS_ENTRIES: Hazard of ["A2", "N5"], suggests ["A2", "N5", "E6", "P2"],
+    CANDIDACY_CLAIMS_ENTRIES: Latent of ["A2", "N5"], suggests ["A2", "N5", "E6", "P2"],
         follows Actor, "a candidate names a last entry that cannot be in its log";
-    CANDIDACY_HIDES_ENTRIES: Hazard of ["A2", "E6"], suggests ["E6", "A2", "N7"], follows Actor,
+    CANDIDACY_HIDES_ENTRIES: Latent of ["A2", "E6"], suggests ["E6", "A2", "N7"], follows Actor,
         "a candidate names an older log than it has acknowledged or sent";
-    COMMITTED_MISSING: Hazard of ["C1", "E6"], suggests ["E6", "C1", "P1", "A2", "N7"],
+    COMMITTED_MISSING: Latent of ["C1", "E6"], suggests ["E6", "C1", "P1", "A2", "N7"],
         follows Actor, "a leader lacks a committed entry";
-    VOTE_WITHHELD: Hazard of ["E3", "E6"], suggests ["E6", "E3"], follows Actor,
+    VOTE_WITHHELD: Latent of ["E3", "E6"], suggests ["E6", "E3"], follows Actor,
         "a server refuses a candidate with an up-to-date log, and has granted no other vote",
         hint "an equal log is up to date; a new term frees the vote, and only a granted vote uses \
               it up";
-    STALE_TERM_ACCEPTED: Hazard of ["A6", "E10"], proves ["E10", "A6"], follows Actor,
+    STALE_TERM_ACCEPTED: Latent of ["A6", "E10"], proves ["E10", "A6"], follows Actor,
         "a server accepts a request of an earlier term";
-    TERM_HIDDEN: Letter, proves ["E10"], follows Actor,
+    TERM_HIDDEN: Deviation, proves ["E10"], follows Actor,
         "a reply does not have the current term of its server";
     HIGHER_TERM_IGNORED: Limit + own_limit, proves ["E3", "R2"], follows Reply,
         "a server ignores a later term in a reply",
@@ -298,7 +298,7 @@ impl Observations {
         // If the voters change, any number of votes can be enough, and a single voter asks for none.
         let at = self.at;
         let has_all_votes = self.has_fixed_voters && self.elections.has_all_votes(term);
-        let election = self.elections.of(term);
+        let election = self.elections.election_mut(term);
         let first = *election.leader.get_or_insert(Leader { server: who.server, at, how });
         if first.server != who.server {
             let is_candidate = !has_all_votes || election.candidacies.contains_key(&who.server);
@@ -343,14 +343,14 @@ impl Observations {
     /// Checks E7: a majority must have voted for the leader `server` of `term`.
     fn check_majority(&mut self, term: u64, server: usize, how: &str) -> Check {
         let all = self.servers.len();
-        let received = &self.elections.of(term).received;
+        let received = &self.elections.election_mut(term).received;
         let voters: Vec<_> =
             (0..all).filter(|voter| received.contains(&(*voter, server))).collect();
         if self.quorum().is_reached_by(voters.len()) {
             return Ok(());
         }
         let late = self.servers[server].late_vote.filter(|late| late.led == term);
-        let has_stood = self.elections.of(term).candidacies.contains_key(&server);
+        let has_stood = self.elections.election_mut(term).candidacies.contains_key(&server);
         let breach = match late {
             Some(_) => Breach::LATE_VOTE_COUNTED,
             None if !has_stood => Breach::LEADS_OTHER_TERM,

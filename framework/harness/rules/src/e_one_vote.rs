@@ -17,7 +17,7 @@ impl Observations {
         let has_heard_leader = term <= known.log_end.last_leader;
         let is_term_of_others = term <= known.terms.met;
         let vote = Vote { candidate, incarnation, at: self.at, is_term_of_others };
-        let first = *self.elections.of(term).votes.entry(server).or_insert(vote);
+        let first = *self.elections.election_mut(term).votes.entry(server).or_insert(vote);
         if first.candidate == candidate {
             return Ok(());
         }
@@ -63,14 +63,14 @@ impl Observations {
         };
         // A stray request does not show that its sender voted for itself, so the message does not
         // claim that.
-        if breach.severity == Severity::Letter && may_be_stray {
+        if breach.severity == Severity::Deviation && may_be_stray {
             let other = if candidate == server { first.candidate } else { candidate };
             let expected = format!(
                 "server {server} either to ask for votes in term {term}, or to vote for server {other}"
             );
             let seen = format!("it did one at {}, and then the other", seconds(first.at));
             let violation = Violation::new(breach, expected, seen);
-            return self.unless_letter(violation.recalling([Moment::Server(server, first.at)]));
+            return self.unless_deviation(violation.recalling([Moment::Server(server, first.at)]));
         }
         let violation = Violation::new(
             breach,
@@ -83,6 +83,6 @@ impl Observations {
             format!("it gave it to {} too{why}", receiver(candidate)),
         )
         .recalling([Moment::Server(server, first.at)]);
-        self.unless_letter(violation)
+        self.unless_deviation(violation)
     }
 }

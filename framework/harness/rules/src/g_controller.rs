@@ -41,14 +41,14 @@ breaches! {
     WRONG_OWNER: Harm, proves ["G4"], follows Change,
         "a shard has an owner that is no group of its configuration",
         hint "give all shards of a group that leaves to the others";
-    OWNER_WITHOUT_GROUPS: Letter + cost, proves ["G4"], follows Change,
+    OWNER_WITHOUT_GROUPS: Deviation + cost, proves ["G4"], follows Change,
         "a shard has an owner, although the last group has left",
         hint "if no group is left, give every shard the owner 0";
-    UNBALANCED: Letter + cost, proves ["G4"], follows Change,
+    UNBALANCED: Deviation + cost, proves ["G4"], follows Change,
         "the shards are not spread evenly";
-    TOO_MANY_MOVES: Letter + cost, proves ["G5"], follows Change,
+    TOO_MANY_MOVES: Deviation + cost, proves ["G5"], follows Change,
         "a change moves more shards than necessary";
-    MOVE_BALANCES: Letter + cost, proves ["G5"], follows Change,
+    MOVE_BALANCES: Deviation + cost, proves ["G5"], follows Change,
         "a move changes other owners too, or is undone at once", lab_only(SingleMove),
         hint "a move changes one owner, and does not balance";
     MOVE_LOST: Harm, proves ["G5"], follows Nothing,

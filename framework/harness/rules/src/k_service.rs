@@ -75,7 +75,7 @@ breaches! {
         hint "begin each operation with the server that answered the last one";
     LOG_NOT_TRIMMED: Limit + own_limit (amount), suggests ["K8", "N10", "N1"], follows Actor,
         "the saved log grows beyond the limit", moves SNAPSHOTS;
-    UNWANTED_SNAPSHOT: Letter + cost, suggests ["K8", "N2"], follows Actor,
+    UNWANTED_SNAPSHOT: Deviation + cost, suggests ["K8", "N2"], follows Actor,
         "a server saves a snapshot although it was told to make none", moves SNAPSHOTS,
         hint "without a size limit, take no snapshot";
     SNAPSHOT_TOO_LARGE: Harm + own_limit (amount), suggests ["K6", "K8"], follows Actor,

@@ -13,15 +13,15 @@ pub(crate) const NO_ORDER: &str = "there is no such order\n";
 /// The violation for the read that no linearization can explain.
 pub fn wrong_read(history: &[Operation], evidence: &Evidence) -> Violation {
     let found = |breach, fact: &str| Violation::new(breach, ONE_ORDER, format!("{fact}{evidence}"));
-    let of_key: Vec<&Operation> =
+    let on_key: Vec<&Operation> =
         history.iter().filter(|it| it.input.key == evidence.key).collect();
-    let Some(read) = blocked_read(&of_key, evidence) else {
+    let Some(read) = blocked_read(&on_key, evidence) else {
         return found(Breach::NOT_LINEARIZABLE, NO_ORDER);
     };
     let value = evidence.answer.as_str();
     let answered = read.returned;
     let earlier_writes =
-        of_key.iter().copied().filter(|it| Some(it.call) < answered && written(it).is_some());
+        on_key.iter().copied().filter(|it| Some(it.call) < answered && written(it).is_some());
     let writes: Vec<&Operation> = earlier_writes.collect();
 
     let Some(parts) = split(value, &writes) else { return found(Breach::FOREIGN_VALUE, NO_ORDER) };
@@ -66,13 +66,13 @@ pub fn wrong_read(history: &[Operation], evidence: &Evidence) -> Violation {
     let is_later_put = |it: &&Operation| {
         matches!(it.input.action, Action::Put(_)) && it.returned.is_none_or(|at| missing.call < at)
     };
-    let breach = match of_key.iter().filter(has_it).map(|it| it.call).max() {
+    let breach = match on_key.iter().filter(has_it).map(|it| it.call).max() {
         _ if !is_unique || !matches!(missing.input.action, Action::Append(_)) => {
             Breach::WRITE_MISSING
         }
         Some(last) if read.call < last => Breach::STALE_READ,
         // After a put, no read can show whether the append was still there.
-        Some(_) if of_key.iter().any(is_later_put) => Breach::STALE_READ,
+        Some(_) if on_key.iter().any(is_later_put) => Breach::STALE_READ,
         Some(_) => Breach::APPEND_FORGOTTEN,
         None => Breach::APPEND_LOST,
     };
@@ -80,14 +80,14 @@ pub fn wrong_read(history: &[Operation], evidence: &Evidence) -> Violation {
     found(breach, &fact).about_write(text)
 }
 
-fn blocked_read<'a>(of_key: &[&'a Operation], evidence: &Evidence) -> Option<&'a Operation> {
+fn blocked_read<'a>(on_key: &[&'a Operation], evidence: &Evidence) -> Option<&'a Operation> {
     let blocked = evidence.operations.get(evidence.blocked)?;
     let is_it = |it: &&Operation| {
         it.client == blocked.client
             && it.returned.map(lab_record::evidence::micros) == blocked.to
             && it.output.is_some()
     };
-    of_key.iter().copied().find(is_it)
+    on_key.iter().copied().find(is_it)
 }
 
 fn written(operation: &Operation) -> Option<&str> {

@@ -25,11 +25,11 @@ pub(crate) const RULES: &[Rule] = &[
 ];
 
 breaches! {
-    LEADS_OTHER_TERM: Hazard of ["E7", "L5"], proves ["E7", "L5", "E3"], follows Actor,
+    LEADS_OTHER_TERM: Latent of ["E7", "L5"], proves ["E7", "L5", "E3"], follows Actor,
         "a server acts as the leader of a term in which it has asked for no vote",
         hint "only the winner of a term sends AppendEntries in it: check role and term under the \
               lock, before each request and before a vote counts";
-    LATE_VOTE_COUNTED: Hazard of ["E7", "L5"], proves ["E7", "L5", "R1"], follows Actor,
+    LATE_VOTE_COUNTED: Latent of ["E7", "L5"], proves ["E7", "L5", "R1"], follows Actor,
         "a server acts as a leader without the votes of a majority, after a vote of an earlier term",
         hint "count a vote only if its request has the current term";
     CALL_WAITS: Limit + own_limit, suggests ["L4", "C7", "S3"], follows Actor,

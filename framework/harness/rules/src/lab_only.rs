@@ -34,7 +34,7 @@ pub enum LabOnly {
 
 impl LabOnly {
     /// The requirement that this kind of fault adds, if MIT's tests never inject it.
-    pub fn of_fault(fault: FaultKind) -> Option<Self> {
+    pub fn from_fault(fault: FaultKind) -> Option<Self> {
         match fault {
             FaultKind::Duplicate => Some(Self::DuplicateRequests),
             FaultKind::Restart | FaultKind::MessageLoss => None,

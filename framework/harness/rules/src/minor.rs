@@ -28,8 +28,8 @@ impl Breach {
         match self.severity {
             _ if self.is_unreadable() => None,
             _ if self.is_cost || self.is_own_limit => Some(MinorKind::Limit),
-            Severity::Hazard => Some(MinorKind::Latent),
-            Severity::Letter => Some(MinorKind::Deviation),
+            Severity::Latent => Some(MinorKind::Latent),
+            Severity::Deviation => Some(MinorKind::Deviation),
             Severity::Harm | Severity::Limit => None,
         }
     }
@@ -62,7 +62,9 @@ impl Breach {
                 "a real cluster could waste time, messages, memory or disk space"
             }
             (_, Severity::Limit, _) => "with such peers, the cluster could stop making progress",
-            (_, Severity::Letter, _) => "peers or services that rely on the rule could be misled",
+            (_, Severity::Deviation, _) => {
+                "peers or services that rely on the rule could be misled"
+            }
             (_, _, "P1" | "P2" | "N2") => {
                 "after a crash, the server could forget a term, a vote or entries that others rely on"
             }

@@ -52,28 +52,28 @@ breaches! {
         "a server applies nothing after a restart with a snapshot", family NOT_APPLIED;
     OUT_OF_ORDER_AFTER_RESTART: Harm, suggests ["N3", "N2", "C3", "N8"], follows Actor,
         "a server starts to apply at a wrong index after a restart";
-    LOG_MOVED_BY_SNAPSHOT: Hazard of ["C3", "N1"], suggests ["N1", "C3", "N2"], follows Actor,
+    LOG_MOVED_BY_SNAPSHOT: Latent of ["C3", "N1"], suggests ["N1", "C3", "N2"], follows Actor,
         "entries have other indexes after a snapshot";
     WRONG_SNAPSHOT: Harm, suggests ["N1", "N2"], follows Actor,
         "a server saves or applies a snapshot that the service did not make for that index";
-    STALE_SNAPSHOT: Hazard of ["N4", "N8"], suggests ["N4", "N8"], follows Actor,
+    STALE_SNAPSHOT: Latent of ["N4", "N8"], suggests ["N4", "N8"], follows Actor,
         "a server applies a snapshot that is older than its last applied entry";
-    APPLIED_AFTER_RESTART: Hazard of ["C2", "N3"], suggests ["N3", "C2", "P2"], follows Actor,
+    APPLIED_AFTER_RESTART: Latent of ["C2", "N3"], suggests ["N3", "C2", "P2"], follows Actor,
         "a restarted server applies entries that it cannot know to be committed";
-    OTHER_HISTORY_KEPT: Hazard of ["N5", "N7"], suggests ["N5", "N7", "A2", "A1"], follows Actor,
+    OTHER_HISTORY_KEPT: Latent of ["N5", "N7"], suggests ["N5", "N7", "A2", "A1"], follows Actor,
         "a follower claims entries that conflict with its snapshot";
     SNAPSHOT_IGNORED: Limit, suggests ["N8", "N4", "C4", "S2"], follows Entry,
         "a server does not apply a snapshot that it has acknowledged", family NOT_APPLIED;
-    SNAPSHOT_LOST: Hazard of ["N2", "P1"] + unsaved, proves ["N2", "P1"], follows Actor,
+    SNAPSHOT_LOST: Latent of ["N2", "P1"] + unsaved, proves ["N2", "P1"], follows Actor,
         "a server saves its state without its snapshot",
         hint "pass the present snapshot to each `save`, also after a restart";
-    OLDER_SNAPSHOT_TAKEN: Hazard of ["N1", "N9"], suggests ["N9", "N1", "N2"], follows Actor,
+    OLDER_SNAPSHOT_TAKEN: Latent of ["N1", "N9"], suggests ["N9", "N1", "N2"], follows Actor,
         "a server replaces its snapshot by an older one";
-    SNAPSHOT_WENT_BACK: Hazard of ["N4", "N9"], suggests ["N4", "N9", "N2"], follows Actor,
+    SNAPSHOT_WENT_BACK: Latent of ["N4", "N9"], suggests ["N4", "N9", "N2"], follows Actor,
         "a server that has received a snapshot replaces its own by an older one";
-    SNAPSHOT_TERM: Hazard of ["N1", "N7"], suggests ["N7", "N1", "E6"], follows Actor,
+    SNAPSHOT_TERM: Latent of ["N1", "N7"], suggests ["N7", "N1", "E6"], follows Actor,
         "a server with a snapshot sends a wrong term for an entry, or votes for an older log";
-    SNAPSHOT_CONTENT: Hazard of ["N1", "N2"], proves ["N1", "N2"], follows Actor,
+    SNAPSHOT_CONTENT: Latent of ["N1", "N2"], proves ["N1", "N2"], follows Actor,
         "a leader sends a snapshot with the index of another one";
     SNAPSHOT_SENT_AGAIN: Limit + own_limit (amount), suggests ["N6"], follows Traffic,
         "a leader sends a snapshot that no follower needs",

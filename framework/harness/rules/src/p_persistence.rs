@@ -22,43 +22,43 @@ pub(crate) const RULES: &[Rule] = &[
 breaches! {
     COMMAND_LOST: Harm, fits ["P1", "C1", "E6", "A2"], follows Actor,
         "an applied command disappears from the log";
-    VOTE_FORGOTTEN: Hazard of ["E5", "P1"], proves ["E5", "P1", "P3", "E8"], follows Actor,
+    VOTE_FORGOTTEN: Latent of ["E5", "P1"], proves ["E5", "P1", "P3", "E8"], follows Actor,
         "a restarted server votes twice in one term",
         hint "save the vote before the reply leaves, and read it back after a restart";
-    STATE_FORGOTTEN: Hazard of ["P1", "P3"], suggests ["P1", "P3", "P2", "E5"], follows Actor,
+    STATE_FORGOTTEN: Latent of ["P1", "P3"], suggests ["P1", "P3", "P2", "E5"], follows Actor,
         "a server starts an election in a term in which it voted before a crash";
-    VOTE_AFTER_CRASH: Hazard of ["E6", "P1"], suggests ["P1", "E6", "P2", "P3", "N7"],
+    VOTE_AFTER_CRASH: Latent of ["E6", "P1"], suggests ["P1", "E6", "P2", "P3", "N7"],
         follows Actor,
         "a restarted server votes for a log that lacks entries which it has acknowledged";
-    UNSAVED_VOTE: Hazard of ["P1"] + unsaved, proves ["P1"], follows Actor,
+    UNSAVED_VOTE: Latent of ["P1"] + unsaved, proves ["P1"], follows Actor,
         "a server grants a vote that it has not saved";
     // This is only a deviation, because the server has won that term. If it has lost entries in the
     // crash, other checks find that.
-    LEADS_AFTER_RESTART: Letter of ["P2"], proves ["P2"], follows Actor,
+    LEADS_AFTER_RESTART: Deviation of ["P2"], proves ["P2"], follows Actor,
         "a restarted server acts as a leader without an election",
         hint "always start as a follower, whatever the role was before the crash";
-    TERM_FORGOTTEN: Hazard of ["P1", "P2"], suggests ["P1", "P2", "P3", "E10"], follows Actor,
+    TERM_FORGOTTEN: Latent of ["P1", "P2"], suggests ["P1", "P2", "P3", "E10"], follows Actor,
         "a restarted server acts in an earlier term than it has seen";
-    UNSAVED_TERM: Hazard of ["P1"] + unsaved, proves ["P1"], follows Actor,
+    UNSAVED_TERM: Latent of ["P1"] + unsaved, proves ["P1"], follows Actor,
         "a server sends a term that it has not saved";
-    TERM_SAVED_LATE: Letter + unsaved, proves ["P1"], follows Actor,
+    TERM_SAVED_LATE: Deviation + unsaved, proves ["P1"], follows Actor,
         "a server does not save the term of a heartbeat or of a refused request";
-    ENTRIES_FORGOTTEN: Hazard of ["A2", "P1"], suggests ["P1", "A2", "N2", "P2"], follows Actor,
+    ENTRIES_FORGOTTEN: Latent of ["A2", "P1"], suggests ["P1", "A2", "N2", "P2"], follows Actor,
         "a restarted server denies entries that it has acknowledged";
-    ENTRY_TERM_LOST: Hazard of ["P2", "P3"], suggests ["P2", "P3", "P1", "E6", "A4"], follows Actor,
+    ENTRY_TERM_LOST: Latent of ["P2", "P3"], suggests ["P2", "P3", "P1", "E6", "A4"], follows Actor,
         "a server names a wrong term for an entry";
-    UNSAVED_ENTRIES: Hazard of ["P1"] + unsaved, suggests ["P1", "A2"], follows Actor,
+    UNSAVED_ENTRIES: Latent of ["P1"] + unsaved, suggests ["P1", "A2"], follows Actor,
         "a follower acknowledges entries that it has not saved";
     // This is only a deviation: a snapshot covers only committed entries, so no commit and no vote
     // depends on this copy.
-    UNSAVED_SNAPSHOT: Letter + unsaved, suggests ["P1", "N2"], follows Actor,
+    UNSAVED_SNAPSHOT: Deviation + unsaved, suggests ["P1", "N2"], follows Actor,
         "a follower acknowledges a snapshot that it has not saved";
-    OTHER_HISTORY_SAVED: Letter of ["N5", "P1"], suggests ["P1", "N5", "N2", "A1"], follows Actor,
+    OTHER_HISTORY_SAVED: Deviation of ["N5", "P1"], suggests ["P1", "N5", "N2", "A1"], follows Actor,
         "a restarted follower confirms entries that conflict with its snapshot";
-    UNREADABLE_MESSAGE: Letter, suggests [], follows Nothing,
+    UNREADABLE_MESSAGE: Deviation, suggests [], follows Nothing,
         "not applicable: messages without the field names of Figure 2",
         hint "restore the names in raft/src/rpc.rs; additional fields do no harm";
-    UNREADABLE_VALUE: Letter, suggests [], follows Nothing,
+    UNREADABLE_VALUE: Deviation, suggests [], follows Nothing,
         "not applicable: a field of Figure 2 has a value that the tests cannot read",
         hint "use the types of the hand-out's raft/src/rpc.rs; write 0, -1 or `None` for no entry";
 }
@@ -179,7 +179,7 @@ impl Observations {
         ServerIncarnation { server, incarnation }: ServerIncarnation,
         how: &str,
     ) -> Check {
-        if self.elections.of(term).candidacies.get(&server) == Some(&incarnation) {
+        if self.elections.election_mut(term).candidacies.get(&server) == Some(&incarnation) {
             return Ok(());
         }
         Err(Violation::new(

@@ -8,7 +8,7 @@ pub struct Quorum {
 
 impl Quorum {
     /// The quorum of a group with this many servers.
-    pub fn of(servers: usize) -> Self {
+    pub fn new(servers: usize) -> Self {
         Self { servers }
     }
 
@@ -29,8 +29,8 @@ mod tests {
 
     #[test]
     fn a_majority_is_more_than_half() {
-        assert_eq!([1, 2, 3, 4, 5].map(|servers| Quorum::of(servers).size()), [1, 2, 2, 3, 3]);
-        assert!(Quorum::of(4).is_reached_by(3), "three of four are a majority");
-        assert!(!Quorum::of(4).is_reached_by(2), "half is no majority");
+        assert_eq!([1, 2, 3, 4, 5].map(|servers| Quorum::new(servers).size()), [1, 2, 2, 3, 3]);
+        assert!(Quorum::new(4).is_reached_by(3), "three of four are a majority");
+        assert!(!Quorum::new(4).is_reached_by(2), "half is no majority");
     }
 }

@@ -20,7 +20,7 @@ breaches! {
         "no agreement: a command is not committed";
     NEVER_SENT: Limit, suggests ["R3", "K10", "S3", "A3"], follows Entry,
         "no agreement: no follower acknowledges the command";
-    LATE_REPLY_COUNTED: Hazard of ["C2", "R1"], proves ["C2", "R1", "L5", "E12"], follows Actor,
+    LATE_REPLY_COUNTED: Latent of ["C2", "R1"], proves ["C2", "R1", "L5", "E12"], follows Actor,
         "a leader commits an entry that no majority has acknowledged, after a late reply",
         hint "drop a reply whose request has an earlier term, before it moves match_index";
     LEADER_FLOODS: Limit + own_limit (amount), proves ["R3"], follows Traffic,

@@ -41,7 +41,7 @@ breaches! {
               wait into a thread";
     THREADS_LEFT: Limit + own_limit, proves ["S5"], follows Actor,
         "threads live on after `kill`";
-    LEADS_AFTER_KILL: Letter, proves ["S5"], follows Actor,
+    LEADS_AFTER_KILL: Deviation, proves ["S5"], follows Actor,
         "a server acts as a leader after `kill`";
 }
 

@@ -181,10 +181,10 @@ impl Standstill<'_> {
         let server = self.connected.iter().copied().find(refuses)?;
         let KnownState { refusals, snapshot, .. } = self.known.known_state(server);
         let Refusals { after, count } = refusals;
-        let of_leader = self.known.snapshot_of_leader();
+        let leader_snapshot = self.known.snapshot_of_leader();
         let (breach, why) = if 0 < snapshot && after <= snapshot {
             (Breach::REFUSED_BEHIND_SNAPSHOT, ", which its own snapshot covers")
-        } else if of_leader.is_some_and(|(_, covered)| after <= covered) {
+        } else if leader_snapshot.is_some_and(|(_, covered)| after <= covered) {
             (Breach::SNAPSHOT_WITHHELD, ", which the leader's snapshot covers")
         } else {
             (Breach::REFUSED_AGAIN, "")

@@ -37,7 +37,7 @@ breaches! {
         "a put is reported as refused, although it took effect";
     NEEDLESS_MAYBE: Harm, proves ["V6", "V4"], follows Actor,
         "a put ends as `Maybe`, although the clerk could know its outcome";
-    CAUTIOUS_MAYBE: Letter + cost, proves ["V6"], follows Nothing,
+    CAUTIOUS_MAYBE: Deviation + cost, proves ["V6"], follows Nothing,
         "a retried put ends as `Maybe`, although the server's answer was definite";
     NEVER_MAYBE: Limit + own_limit, suggests ["V7", "V5"], follows Nothing,
         "no put ends as `Maybe`, although replies are lost",

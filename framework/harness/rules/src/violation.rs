@@ -159,7 +159,7 @@ impl Violation {
 
     /// The violation for a message with an unreadable value. `text` names the field and its value.
     #[doc(hidden)]
-    pub fn of_unreadable_value(text: &str) -> Self {
+    pub fn unreadable_value(text: &str) -> Self {
         let expected = "messages whose values this test can read";
         Self::new(Breach::UNREADABLE_VALUE, expected, format!("in a message, {text}"))
     }

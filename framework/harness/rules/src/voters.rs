@@ -13,7 +13,7 @@ pub type ServerSet = BTreeSet<usize>;
 /// Whether `servers` have a majority of each set.
 pub fn is_quorum(servers: &ServerSet, voters: &Voters) -> bool {
     let has_majority =
-        |set: &ServerSet| Quorum::of(set.len()).is_reached_by(set.intersection(servers).count());
+        |set: &ServerSet| Quorum::new(set.len()).is_reached_by(set.intersection(servers).count());
     voters.sets.iter().all(has_majority)
 }
 

@@ -45,8 +45,8 @@ pub(crate) enum NotRun {
 
 impl Args {
     /// Parses the arguments of this process. A flag overrides its environment variable.
-    pub(crate) fn of_process() -> Result<Self, NotRun> {
-        let mut args = Self::of(std::env::args_os().skip(1))?;
+    pub(crate) fn from_process() -> Result<Self, NotRun> {
+        let mut args = Self::from_words(std::env::args_os().skip(1))?;
         let libtest = &mut args.libtest;
         args.clock = or_variable(args.clock, "LAB_CLOCK", "")?;
         args.seed = or_variable(args.seed, "LAB_SEED", "")?;
@@ -61,7 +61,7 @@ impl Args {
         Ok(args)
     }
 
-    fn of(words: impl Iterator<Item = OsString>) -> Result<Self, NotRun> {
+    fn from_words(words: impl Iterator<Item = OsString>) -> Result<Self, NotRun> {
         match Self::try_parse_from(std::iter::once("battery".into()).chain(words)) {
             Ok(mut args) => {
                 args.libtest.nocapture |= args.no_capture;
@@ -147,7 +147,8 @@ mod tests {
     ];
 
     fn parse(args: &[&str]) -> Args {
-        Args::of(args.iter().map(OsString::from)).unwrap_or_else(|_| panic!("{args:?} are known"))
+        Args::from_words(args.iter().map(OsString::from))
+            .unwrap_or_else(|_| panic!("{args:?} are known"))
     }
 
     #[track_caller]

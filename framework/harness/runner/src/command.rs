@@ -28,7 +28,7 @@ pub fn main(battery: Battery<'_>, submission: Submission) -> ExitCode {
     if let Some(answered) = answer(battery, submission) {
         return answered;
     }
-    let args = match Args::of_process() {
+    let args = match Args::from_process() {
         Ok(args) => args,
         Err(NotRun::Help) => {
             let _ = io::stdout().write_all(Args::help().as_bytes()); // the reader may be `head`
@@ -105,7 +105,7 @@ fn run_here(battery: Battery<'_>, args: &Args, submission: Submission, replay: R
         }
         // Send the result first, because the process may die while it records the picture.
         if args.as_child {
-            process::tell_parent(&run, replay.clock);
+            process::send_to_parent(&run, replay.clock);
         }
         if run.verdict() != Outcome::Pass {
             // The picture of a longer run has no state, and takes several times as long as the run.

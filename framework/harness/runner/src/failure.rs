@@ -9,7 +9,7 @@ use lab_record::{
     Step,
 };
 use lab_rules::{Breach, Severity, Violation, VoterHistory, rule, seconds};
-use labrt_host::{Failure, FailureKind, Finding};
+use labrt_host::{RunError, RunErrorKind, RuntimeWarning};
 
 use crate::notes;
 use crate::own_panics::place_of_panic;
@@ -49,8 +49,8 @@ pub(crate) struct Report<'a> {
     pub(crate) is_control: bool,
     pub(crate) verdict: Verdict,
     pub(crate) replay: Replay,
-    pub(crate) failure: &'a Failure,
-    pub(crate) runtime_warnings: &'a [Finding],
+    pub(crate) failure: &'a RunError,
+    pub(crate) runtime_warnings: &'a [RuntimeWarning],
     pub(crate) findings: &'a Findings,
     pub(crate) overload: Option<Overload>,
 }
@@ -141,13 +141,13 @@ impl Report<'_> {
 
     fn breach(&self) -> Option<Breach> {
         match (self.failure.kind, &self.findings.violation) {
-            (FailureKind::Host, Some(violation)) => Some(violation.breach),
+            (RunErrorKind::Host, Some(violation)) => Some(violation.breach),
             _ => None,
         }
     }
 
     fn is_safety(&self) -> bool {
-        if self.failure.kind == FailureKind::Panic {
+        if self.failure.kind == RunErrorKind::Panic {
             return !lab_record::Failure::is_placeholder(&self.failure.message);
         }
         let first = self.diagnosis.origin.or(self.breach());
@@ -194,27 +194,27 @@ impl Report<'_> {
 }
 
 /// The kind of a failure that the runtime has found.
-fn kind_of_runtime(failure: &Failure) -> lab_record::FailureKind {
+fn kind_of_runtime(failure: &RunError) -> lab_record::FailureKind {
     use lab_record::FailureKind as Kind;
     match failure.kind {
-        FailureKind::Panic if lab_record::Failure::is_placeholder(&failure.message) => {
+        RunErrorKind::Panic if lab_record::Failure::is_placeholder(&failure.message) => {
             Kind::UnwrittenCode
         }
-        FailureKind::Panic if failure.message.lines().any(|it| it == GO_OUT_OF_MEMORY) => {
+        RunErrorKind::Panic if failure.message.lines().any(|it| it == GO_OUT_OF_MEMORY) => {
             Kind::MemoryLimit
         }
-        FailureKind::Panic => Kind::Panic,
-        FailureKind::DeadlockCycle => Kind::DeadlockCycle,
-        FailureKind::NobodyCanRun => Kind::NobodyCanRun,
-        FailureKind::WaitUnderLock => Kind::WaitUnderLock,
-        FailureKind::StackOverflow => Kind::StackOverflow,
-        FailureKind::Stuck => Kind::Stuck,
-        FailureKind::StepLimit => Kind::StepLimit,
-        FailureKind::VirtualTimeLimit => Kind::VirtualTimeLimit,
-        FailureKind::WallLimit => Kind::WallLimit,
-        FailureKind::TooManyThreads => Kind::ThreadLimit,
-        FailureKind::ForeignThread => Kind::ForeignThread,
-        FailureKind::Host => Kind::Stopped,
+        RunErrorKind::Panic => Kind::Panic,
+        RunErrorKind::DeadlockCycle => Kind::DeadlockCycle,
+        RunErrorKind::NobodyCanRun => Kind::NobodyCanRun,
+        RunErrorKind::WaitUnderLock => Kind::WaitUnderLock,
+        RunErrorKind::StackOverflow => Kind::StackOverflow,
+        RunErrorKind::Stuck => Kind::Stuck,
+        RunErrorKind::StepLimit => Kind::StepLimit,
+        RunErrorKind::VirtualTimeLimit => Kind::VirtualTimeLimit,
+        RunErrorKind::WallLimit => Kind::WallLimit,
+        RunErrorKind::TooManyThreads => Kind::ThreadLimit,
+        RunErrorKind::ForeignThread => Kind::ForeignThread,
+        RunErrorKind::Host => Kind::Stopped,
     }
 }
 
@@ -228,7 +228,7 @@ fn circumstance_count(findings: &Findings) -> usize {
 fn earlier_violation(warning: &Violation, origin: Option<Breach>) -> EarlierViolation {
     // The facts of a harmless deviation would only distract.
     let is_unrelated =
-        warning.breach.severity == Severity::Letter && Some(warning.breach) != origin;
+        warning.breach.severity == Severity::Deviation && Some(warning.breach) != origin;
     EarlierViolation {
         kind: Some(warning.breach.kind()),
         symptom: warning.breach.symptom.to_owned(),
@@ -255,12 +255,12 @@ fn excuse_of(overload: Overload) -> String {
     }
 }
 
-fn facts(failure: &Failure, findings: &Findings) -> Vec<Fact> {
-    if let (FailureKind::Host, Some(violation)) = (failure.kind, &findings.violation) {
+fn facts(failure: &RunError, findings: &Findings) -> Vec<Fact> {
+    if let (RunErrorKind::Host, Some(violation)) = (failure.kind, &findings.violation) {
         return violation.facts();
     }
     let mut facts = Vec::new();
-    if failure.kind != FailureKind::Host {
+    if failure.kind != RunErrorKind::Host {
         let machine = failure.machine.iter().map(|machine| format!(" on {machine}"));
         let thread = failure.thread.iter().map(|thread| format!(", in thread '{thread}'"));
         let place: String = machine.chain(thread).collect();
@@ -320,7 +320,7 @@ fn server(status: &ServerStatus, tells_applied: bool) -> String {
     format!("{}{applied}{standing}", status.shown.seen)
 }
 
-fn locks(failure: &Failure, clock: Clock) -> Vec<String> {
+fn locks(failure: &RunError, clock: Clock) -> Vec<String> {
     if clock == Clock::Real {
         return vec!["not known: only the virtual clock sees them".to_owned()];
     }
@@ -328,7 +328,7 @@ fn locks(failure: &Failure, clock: Clock) -> Vec<String> {
     let mut lines: Vec<_> = holding.map(|it| it.to_string().trim().to_owned()).collect();
     lines.dedup();
     if lines.is_empty() {
-        let cycle = if failure.kind == FailureKind::DeadlockCycle { "" } else { ", no cycle" };
+        let cycle = if failure.kind == RunErrorKind::DeadlockCycle { "" } else { ", no cycle" };
         lines.push(format!("none held{cycle}"));
     }
     lines

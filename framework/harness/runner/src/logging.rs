@@ -23,11 +23,11 @@ static HAS_READER: AtomicBool = AtomicBool::new(false);
 /// Installs the logger, unless the process has one.
 pub(crate) fn install() {
     static LOGGER: OnceLock<Logger> = OnceLock::new();
-    let of_variable = || {
+    let from_variable = || {
         let directives = std::env::var("RUST_LOG").ok().filter(|it| !it.is_empty());
         Logger { filter: directives.map(|it| Builder::new().parse(&it).build()) }
     };
-    if log::set_logger(LOGGER.get_or_init(of_variable)).is_ok() {
+    if log::set_logger(LOGGER.get_or_init(from_variable)).is_ok() {
         log::set_max_level(LevelFilter::Trace);
     }
 }

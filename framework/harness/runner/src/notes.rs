@@ -2,7 +2,7 @@
 
 use lab_record::Note;
 use lab_rules::{Severity, Violation};
-use labrt_host::{Finding, FindingKind};
+use labrt_host::{RuntimeWarning, WarningKind};
 
 use crate::test::Battery;
 
@@ -13,17 +13,17 @@ pub(crate) fn from_violation(warning: &Violation, battery: Battery<'_>) -> Note 
         violation: Some(warning.breach.name().to_owned()),
         symptom: warning.breach.symptom.to_owned(),
         rule: warning.proven_rule().map(str::to_owned),
-        test: battery.test_aimed_at(warning.breach).map(|test| test.name.to_owned()),
-        is_hazard: warning.breach.severity == Severity::Hazard,
+        test: battery.test_targeting(warning.breach).map(|test| test.name.to_owned()),
+        is_hazard: warning.breach.severity == Severity::Latent,
     }
 }
 
-pub(crate) fn from_runtime(finding: &Finding) -> Note {
-    let Finding { kind, thread, machine, at, count, .. } = finding;
+pub(crate) fn from_runtime(finding: &RuntimeWarning) -> Note {
+    let RuntimeWarning { kind, thread, machine, at, count, .. } = finding;
     let rule = match kind {
-        FindingKind::WaitUnderLock { .. } => Some("L4"),
-        FindingKind::ForgottenNotify { .. } => Some("S2"),
-        FindingKind::ForeignCall { .. } | FindingKind::BusyLoop { .. } => None,
+        WarningKind::WaitUnderLock { .. } => Some("L4"),
+        WarningKind::ForgottenNotify { .. } => Some("S2"),
+        WarningKind::ForeignCall { .. } | WarningKind::BusyLoop { .. } => None,
     };
     let label = rule.map(|rule| format!("rule {rule}: ")).unwrap_or_default();
     let machine =

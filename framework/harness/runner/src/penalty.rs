@@ -3,7 +3,7 @@
 use lab_cluster::Findings;
 use lab_record::{Minor, MinorKind};
 use lab_rules::{Breach, Severity, Violation};
-use labrt_host::FailureKind;
+use labrt_host::RunErrorKind;
 
 use crate::test::{Approach, Battery, Test};
 
@@ -18,10 +18,10 @@ impl Test {
         match (breach.severity, self.approach) {
             (Severity::Harm | Severity::Limit, _) => true,
             (_, Approach::Classic) => false,
-            (severity, Approach::Random { .. }) => severity == Severity::Hazard,
-            (_, Approach::Aimed) => match self.breaches {
+            (severity, Approach::Random { .. }) => severity == Severity::Latent,
+            (_, Approach::Targeted) => match self.breaches {
                 Some(named) => named.contains(&breach),
-                None => self.rules.iter().any(|rule| breach.hazard_of.contains(rule)),
+                None => self.rules.iter().any(|rule| breach.latent_for.contains(rule)),
             },
         }
     }
@@ -32,16 +32,16 @@ impl Test {
 
     /// Classifies a failed trial as minor, with the reason. Returns `None` if the failure costs the
     /// test's full points.
-    pub(crate) fn minor(&self, failure: FailureKind, findings: &Findings) -> Option<Minor> {
+    pub(crate) fn minor(&self, failure: RunErrorKind, findings: &Findings) -> Option<Minor> {
         if !self.has_minor_failures() {
             return None;
         }
         let (kind, rules, risk) = match (failure, &findings.violation) {
             // Unreadable messages are never minor. Otherwise a submission could hide its messages
             // and lose only one rule's points.
-            (FailureKind::Host, Some(it)) if it.breach.is_unreadable() => return None,
-            (FailureKind::Host, Some(it)) => (it.minor_kind(), it.rules(), it.risk()),
-            (FailureKind::WaitUnderLock, _) => {
+            (RunErrorKind::Host, Some(it)) if it.breach.is_unreadable() => return None,
+            (RunErrorKind::Host, Some(it)) => (it.minor_kind(), it.rules(), it.risk()),
+            (RunErrorKind::WaitUnderLock, _) => {
                 (Some(MinorKind::Latent), vec!["L4"], "the server could stall or deadlock")
             }
             _ => (None, Vec::new(), "a correct peer of another design could stop this server"),
@@ -64,8 +64,8 @@ impl Test {
 impl<'a> Battery<'a> {
     /// The first targeted test that fails for `breach`. If `breach` only wastes work or time, any
     /// kind of test qualifies.
-    pub(crate) fn test_aimed_at(&self, breach: Breach) -> Option<&'a Test> {
-        let can_aim = |test: &Test| breach.is_cost || test.approach == Approach::Aimed;
+    pub(crate) fn test_targeting(&self, breach: Breach) -> Option<&'a Test> {
+        let can_aim = |test: &Test| breach.is_cost || test.approach == Approach::Targeted;
         self.tests.iter().find(|test| can_aim(test) && test.fails_for(breach))
     }
 }

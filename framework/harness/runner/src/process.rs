@@ -46,7 +46,7 @@ const _: () = assert!(STUCK_IN_DEBUG == labrt_host::watch::STUCK_IN_DEBUG);
 const PROCESS_LIMIT: Duration = Duration::from_secs(660);
 
 /// Prints the result of a run for the process that started this one.
-pub(crate) fn tell_parent(run: &TestRun, clock: Clock) {
+pub(crate) fn send_to_parent(run: &TestRun, clock: Clock) {
     let closing_line = run.text().lines().last().unwrap_or_default().to_owned();
     let result = TestResult { finding: run.finding(clock), closing_line, printed: String::new() };
     let json = serde_json::to_string(&result).expect("strings and numbers are always JSON");

@@ -6,7 +6,7 @@ use crate::folders;
 
 /// Describes the likely cause of the nondeterminism. Call it after a run in this process.
 pub(crate) fn likely_cause() -> String {
-    let SeededInputs { clocks, hash_maps } = SeededInputs::of_last_run();
+    let SeededInputs { clocks, hash_maps } = SeededInputs::in_last_run();
     if let Some(found) = lab_bans::unseeded_input(&folders::own_workspace(), clocks, hash_maps) {
         return format!("the likely cause: {found}");
     }

@@ -3,7 +3,7 @@
 use std::num::NonZeroU32;
 
 use lab_cluster::{Capability, Lab, StudentCrate, Submission};
-use lab_diagnosis::Aim;
+use lab_diagnosis::TestPurpose;
 use lab_rules::{Breach, LabOnly};
 use labrt_host::RunConfig;
 
@@ -22,12 +22,15 @@ pub struct Test {
     pub rules: &'static [&'static str],
     /// The latent violations and deviations that fail a targeted test. With `None`, the latent
     /// violations of its rules do. See [`Test::fails_for`].
-    pub(crate) breaches: Option<&'static [Breach]>,
+    #[doc(hidden)]
+    pub breaches: Option<&'static [Breach]>,
     /// Whether a *cost*, a violation that only wastes work or time, fails the test only if
     /// `breaches` lists it. Otherwise every cost fails the test, and no failure is minor.
+    #[doc(hidden)]
     pub names_costs: bool,
     /// The feature that cargo needs to build this test.
-    pub(crate) feature: Option<&'static str>,
+    #[doc(hidden)]
+    pub feature: Option<&'static str>,
     /// The steps of the test.
     pub scenario: fn(&Lab),
     /// How the test looks for bugs.
@@ -36,9 +39,11 @@ pub struct Test {
     /// empty list means all crates of the submission.
     pub crates: &'static [StudentCrate],
     /// Whether the test can only check messages that use the field names of Figure 2.
-    pub(crate) needs_figure2: bool,
+    #[doc(hidden)]
+    pub needs_figure2: bool,
     /// Sets options that only this test needs.
-    pub(crate) configure: fn(&mut RunConfig),
+    #[doc(hidden)]
+    pub configure: fn(&mut RunConfig),
     /// The requirement that the test checks, if MIT's course does not have that requirement.
     #[doc(hidden)]
     pub lab_only: Option<LabOnly>,
@@ -54,7 +59,7 @@ pub enum Approach {
     /// states.
     Classic,
     /// A targeted test: it sets up its precondition, and names the violations that fail it.
-    Aimed,
+    Targeted,
     /// A randomized test: the seed determines the whole run, and every latent violation fails it.
     Random {
         /// The number of short trials in one run under the virtual clock. Under the real clock, a
@@ -84,7 +89,7 @@ impl Test {
             names_costs: false,
             feature: None,
             scenario,
-            approach: Approach::Aimed,
+            approach: Approach::Targeted,
             crates: &[],
             needs_figure2: false,
             configure: |_| {},
@@ -157,7 +162,7 @@ impl Test {
     pub(crate) fn trial_count(&self) -> u32 {
         match self.approach {
             Approach::Random { trials } => trials.max(1),
-            Approach::Classic | Approach::Aimed => 1,
+            Approach::Classic | Approach::Targeted => 1,
         }
     }
 
@@ -166,9 +171,9 @@ impl Test {
         self.crates.iter().any(|krate| submission.lacks_lab_of(*krate))
     }
 
-    pub(crate) fn aim(&self) -> Aim {
-        let is_aimed = self.approach == Approach::Aimed;
-        Aim { title: self.title, rules: self.rules, is_aimed }
+    pub(crate) fn purpose(&self) -> TestPurpose {
+        let is_targeted = self.approach == Approach::Targeted;
+        TestPurpose { title: self.title, rules: self.rules, is_targeted }
     }
 
     pub(crate) fn is_random(&self) -> bool {

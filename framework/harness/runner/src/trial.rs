@@ -11,7 +11,7 @@ use lab_record::coverage::Coverage;
 use lab_record::{Clock, OWN_THREADS_MIN, Outcome as Verdict, Overload};
 use lab_rules::Breach;
 use lab_trace::{Prints, Trace};
-use labrt_host::{Failure, FailureKind, LockWatch, Outcome, RunConfig, run};
+use labrt_host::{LockWatch, Outcome, RunConfig, RunError, RunErrorKind, run};
 
 use crate::failure::{Replay, Report};
 use crate::logging;
@@ -109,7 +109,7 @@ impl Runner<'_> {
                 labrt_host::fail("no submission passes a control");
             }
         });
-        outcome.findings.retain(|finding| !finding.is_harmless);
+        outcome.warnings.retain(|finding| !finding.is_harmless);
         let own_cpu = cpu_time().saturating_sub(cpu_before);
         let overload = referee.overload(&outcome.report, own_cpu);
         if let Err(failure) = &mut outcome.result
@@ -117,8 +117,8 @@ impl Runner<'_> {
             && let Some(violation) = referee.unreadable()
         {
             // The scenario may have failed only because it could not read some messages.
-            *failure = Failure {
-                kind: FailureKind::Host,
+            *failure = RunError {
+                kind: RunErrorKind::Host,
                 thread: None,
                 machine: None,
                 message: violation.to_string(),
@@ -133,7 +133,7 @@ impl Runner<'_> {
     pub(crate) fn judge(&self, execution: Execution, trace: Option<&Trace>) -> TestRun {
         let Execution { trial, outcome, findings, overload } = execution;
         let warnings = findings.warnings.iter().map(|it| notes::from_violation(it, self.battery));
-        let runtime_warnings = outcome.findings.iter().map(notes::from_runtime);
+        let runtime_warnings = outcome.warnings.iter().map(notes::from_runtime);
         let mut run = TestRun {
             result: RunResult::Passed,
             notes: warnings.chain(findings.remarks.clone()).chain(runtime_warnings).collect(),
@@ -155,15 +155,15 @@ impl Runner<'_> {
             is_control: self.settings.is_control,
             verdict: verdict(error, &run.findings, overload, outcome.report.live_max as u64),
             replay: Replay { clock, seed: outcome.report.seed },
-            diagnosis: Diagnosis::of(&Run {
+            diagnosis: Diagnosis::new(&Run {
                 failure: error,
-                runtime_warnings: &outcome.findings,
+                runtime_warnings: &outcome.warnings,
                 findings: &run.findings,
-                test: self.test.aim(),
+                test: self.test.purpose(),
                 trace,
             }),
             failure: error,
-            runtime_warnings: &outcome.findings,
+            runtime_warnings: &outcome.warnings,
             findings: &run.findings,
             overload,
         };
@@ -171,7 +171,7 @@ impl Runner<'_> {
         run.state_to_record = report.diagnosis.state_to_record;
         run.result = if !failure.outcome.counts() {
             RunResult::Undecided(failure)
-        } else if error.kind == FailureKind::Panic && error.machine.is_some() {
+        } else if error.kind == RunErrorKind::Panic && error.machine.is_some() {
             // A trial ignores the locks only after one has failed for a wait under a lock.
             let is_first =
                 run.findings.deferred.is_none() && run.trial.on_minor != OnMinor::IgnoreLocks;
@@ -195,7 +195,7 @@ pub(crate) fn config(clock: Clock, seed: u64) -> RunConfig {
 /// time limit, if a check did not finish, or if the machine ran out of threads. A safety violation
 /// always counts.
 fn verdict(
-    failure: &Failure,
+    failure: &RunError,
     findings: &Findings,
     overload: Option<Overload>,
     threads: u64,
@@ -203,23 +203,23 @@ fn verdict(
     if is_own_panic(failure) {
         return Verdict::FrameworkError;
     }
-    let found = if failure.kind == FailureKind::Host { findings.violation.as_ref() } else { None };
+    let found = if failure.kind == RunErrorKind::Host { findings.violation.as_ref() } else { None };
     let excused = overload.is_some_and(|overload| overload.excuses());
     match (found.map(|violation| violation.breach), failure.kind) {
-        (Some(Breach::NOT_DECIDED), _) | (_, FailureKind::WallLimit) => Verdict::Inconclusive,
+        (Some(Breach::NOT_DECIDED), _) | (_, RunErrorKind::WallLimit) => Verdict::Inconclusive,
         // A run under the real clock is not reproducible, so it may miss the precondition by
         // chance.
         (Some(Breach::NOT_REACHED), _) if overload.is_some() => Verdict::Inconclusive,
         (Some(broken), _) if !broken.is_safety() && excused => Verdict::Inconclusive,
-        (_, FailureKind::TooManyThreads) if threads < OWN_THREADS_MIN => Verdict::Inconclusive,
+        (_, RunErrorKind::TooManyThreads) if threads < OWN_THREADS_MIN => Verdict::Inconclusive,
         (
             _,
-            FailureKind::StackOverflow
-            | FailureKind::Stuck
-            | FailureKind::StepLimit
-            | FailureKind::VirtualTimeLimit
-            | FailureKind::TooManyThreads
-            | FailureKind::ForeignThread,
+            RunErrorKind::StackOverflow
+            | RunErrorKind::Stuck
+            | RunErrorKind::StepLimit
+            | RunErrorKind::VirtualTimeLimit
+            | RunErrorKind::TooManyThreads
+            | RunErrorKind::ForeignThread,
         ) => Verdict::Aborted,
         _ => Verdict::Fail,
     }
@@ -232,8 +232,8 @@ mod tests {
     use super::*;
 
     fn verdict_with(threads: u64) -> Verdict {
-        let failure = Failure {
-            kind: FailureKind::TooManyThreads,
+        let failure = RunError {
+            kind: RunErrorKind::TooManyThreads,
             thread: None,
             machine: None,
             at: Duration::ZERO,

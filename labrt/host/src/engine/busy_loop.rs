@@ -25,7 +25,7 @@ pub(crate) struct BusyWatch {
 }
 
 impl BusyWatch {
-    pub(crate) fn note_pause(&mut self, steps: u64) {
+    pub(crate) fn record_pause(&mut self, steps: u64) {
         self.busy_since = steps;
         self.samples.clear();
     }
@@ -42,7 +42,7 @@ impl BusyWatch {
 }
 
 /// Prints the notice about a busy loop. `lab_record::busy_loop_notice` finds it by its first words.
-pub(crate) fn tell(thread: &str, place: Place) {
+pub(crate) fn print_notice(thread: &str, place: Place) {
     let notice = format!(
         "labrt: no pause in {BUSY_STEPS} steps; thread '{thread}' is at {place}: \
          does a loop there poll without a sleep?\n"

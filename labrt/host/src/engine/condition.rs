@@ -2,7 +2,7 @@
 //!
 //! The engine can check the condition of a `wait_while`. Each thread that releases the lock checks
 //! it in place of the waiting thread. If the condition has come true, stays true, and nobody
-//! notifies the waiting thread within a second, the engine records a finding. The thread keeps
+//! notifies the waiting thread within a second, the engine records a warning. The thread keeps
 //! waiting: the check changes nothing. A plain `wait` has no condition to check. If the run fails,
 //! the report shows the waiting thread.
 
@@ -15,10 +15,10 @@ use super::task::{Needs, Release};
 use super::task_id::{TaskWait, Wake};
 use super::timers::Effect;
 use crate::Place;
-use crate::failure::FindingKind;
 use crate::operation::Operation;
+use crate::run_error::WarningKind;
 
-/// How long a condition may be true before a missing notification is a finding.
+/// How long a condition may be true before a missing notification is a warning.
 const FORGOTTEN_NANOS: u64 = 1_000_000_000;
 
 impl LockCell {
@@ -55,7 +55,7 @@ impl LockCell {
                 // SAFETY: the task still waits, so its borrow is alive, and no other thread runs
                 // before the check.
                 let is_true = engine.undisturbed(|| unsafe { (*condition.has_come_true)() });
-                engine.with(|s| s.note_condition(condition.wait, is_true, release));
+                engine.with(|s| s.record_condition(condition.wait, is_true, release));
             }
             still_waits
         });
@@ -86,7 +86,7 @@ impl Engine {
 impl State {
     /// Records the result of one check. If the condition has just come true, this arms a timer that
     /// checks for a notification.
-    fn note_condition(&mut self, wait: TaskWait, is_true: bool, release: Release) {
+    fn record_condition(&mut self, wait: TaskWait, is_true: bool, release: Release) {
         let Some(waits) = &mut self.tasks[wait.task as usize].wait else { return };
         if !is_true {
             waits.came_true = None;
@@ -96,7 +96,7 @@ impl State {
         }
     }
 
-    /// Records a finding if the task still waits, although its condition has been true for a
+    /// Records a warning if the task still waits, although its condition has been true for a
     /// second.
     pub(super) fn look_for_a_notification(&mut self, wait: TaskWait) {
         if !self.still_waits(wait) {
@@ -105,12 +105,12 @@ impl State {
         let task = &self.tasks[wait.task as usize];
         let Some(release) = task.wait.and_then(|waits| waits.came_true) else { return };
         if release.nanos + FORGOTTEN_NANOS <= self.now {
-            let kind = FindingKind::ForgottenNotify {
+            let kind = WarningKind::ForgottenNotify {
                 waits_at: task.place,
                 changed_at: release.locked_at,
                 since: Duration::from_nanos(release.nanos),
             };
-            self.add_finding(kind, wait.task);
+            self.add_warning(kind, wait.task);
         }
     }
 }

@@ -15,7 +15,7 @@ impl Engine {
     /// Adds a machine to the run.
     pub(crate) fn new_machine(&self, name: String) -> Arc<Domain> {
         self.with(|s| {
-            let machine = Arc::new(Domain::of_machine(s.machines.len() as u32, name));
+            let machine = Arc::new(Domain::for_machine(s.machines.len() as u32, name));
             s.machines.push(machine.clone());
             machine
         })

@@ -17,8 +17,8 @@ use super::task_id::{TaskWait, Tasks};
 use super::timers::Effect;
 use crate::Place;
 use crate::config::LockWatch;
-use crate::failure::{FailureKind, FindingKind};
 use crate::operation::Operation;
+use crate::run_error::{RunErrorKind, WarningKind};
 use crate::seconds::Seconds;
 
 /// How long a likely cycle must last before it can end the run.
@@ -26,11 +26,11 @@ const CONFIRMATION_NANOS: u64 = 1_000_000_000;
 
 impl Receivers {
     /// Notes that the calling thread receives.
-    pub fn note_caller(&self) {
+    pub fn record_caller(&self) {
         let Some(engine) = current::get() else { return };
         let caller = engine.with(|s| s.tasks.get(s.running as usize).map(|it| (it.uid, s.running)));
         if let Some((uid, slot)) = caller {
-            self.note(uid, slot);
+            self.record(uid, slot);
         }
     }
 }
@@ -39,49 +39,49 @@ impl Engine {
     /// Records a wait under a held lock (rule L4).
     pub(crate) fn watch_wait(&self, operation: Operation, place: Place) {
         if self.with(|s| s.tasks.get(s.running as usize).is_some_and(|it| !it.held.is_empty())) {
-            self.with(|s| s.note_wait_under_lock(operation, place));
+            self.with(|s| s.record_wait_under_lock(operation, place));
         }
     }
 }
 
 impl State {
     #[cold]
-    fn note_wait_under_lock(&mut self, operation: Operation, waits_at: Place) {
+    fn record_wait_under_lock(&mut self, operation: Operation, waits_at: Place) {
         if self.is_inert() || self.unlocker == Unlocker::Anybody {
             return;
         }
         let task = &self.tasks[self.running as usize];
         let locked_at = task.held[0].place;
-        let kind = FindingKind::WaitUnderLock { operation, waits_at, locked_at };
+        let kind = WarningKind::WaitUnderLock { operation, waits_at, locked_at };
         if self.config.lock_watch == LockWatch::Strict {
             let is_served = task.held.iter().any(|held| {
                 let lock = (task.domain.id, held.address);
                 self.watched_locks.entry(lock).or_insert_with(|| Some(kind.clone())).is_none()
             });
             if is_served {
-                self.fail(FailureKind::WaitUnderLock, kind.to_string(), None);
+                self.fail(RunErrorKind::WaitUnderLock, kind.to_string(), None);
             }
         }
-        let finding = self.add_finding(kind, self.running);
+        let warning = self.add_warning(kind, self.running);
         let task = &self.tasks[self.running as usize];
         if task.held.iter().any(|held| held.is_shared) {
-            self.findings[finding].is_harmless = false;
-        } else if self.findings[finding].is_harmless {
-            self.private_waits.extend(task.held.iter().map(|it| (it.address, task.uid, finding)));
+            self.warnings[warning].is_harmless = false;
+        } else if self.warnings[warning].is_harmless {
+            self.private_waits.extend(task.held.iter().map(|it| (it.address, task.uid, warning)));
         }
     }
 
     /// Marks a lock as shared, because a second thread wants it. So far only the thread `first` has
     /// taken it. That thread's earlier waits under the lock no longer count as harmless.
     #[cold]
-    pub(super) fn note_shared_lock(&mut self, address: usize, first: u64, holders: &[u32]) {
+    pub(super) fn record_shared_lock(&mut self, address: usize, first: u64, holders: &[u32]) {
         for holder in holders {
             let held = self.tasks.get_mut(*holder as usize).into_iter().flat_map(|it| &mut it.held);
             held.filter(|held| held.address == address).for_each(|held| held.is_shared = true);
         }
-        for (.., finding) in self.private_waits.range((address, first, 0)..(address, first + 1, 0))
+        for (.., warning) in self.private_waits.range((address, first, 0)..(address, first + 1, 0))
         {
-            self.findings[*finding].is_harmless = false;
+            self.warnings[*warning].is_harmless = false;
         }
     }
 
@@ -89,14 +89,14 @@ impl State {
     /// lock, and fails the run if a thread has already waited under it. Only a wait under such a
     /// lock is a bug. For example, threads that share a receiver may wait under the lock around it.
     #[cold]
-    pub(super) fn note_served_lock(&mut self, address: usize) {
+    pub(super) fn record_served_lock(&mut self, address: usize) {
         let lock = (self.tasks[self.running as usize].domain.id, address);
         if let Some(Some(wait)) = self.watched_locks.insert(lock, None) {
-            self.fail(FailureKind::WaitUnderLock, wait.to_string(), None);
-            let finding = self.findings.iter().find(|finding| finding.kind == wait);
-            if let (Some(failure), Some(finding)) = (&mut self.failure, finding) {
-                failure.thread = Some(finding.thread.clone());
-                failure.machine.clone_from(&finding.machine);
+            self.fail(RunErrorKind::WaitUnderLock, wait.to_string(), None);
+            let warning = self.warnings.iter().find(|warning| warning.kind == wait);
+            if let (Some(failure), Some(warning)) = (&mut self.failure, warning) {
+                failure.thread = Some(warning.thread.clone());
+                failure.machine.clone_from(&warning.machine);
             }
         }
     }
@@ -174,7 +174,7 @@ impl State {
             let line = self.thread_report(&self.tasks[*index as usize]).to_string();
             message += &format!("\n{}", line.trim_end());
         }
-        self.fail(FailureKind::DeadlockCycle, message, None);
+        self.fail(RunErrorKind::DeadlockCycle, message, None);
         if let Some(failure) = &mut self.failure {
             failure.at = formed;
         }

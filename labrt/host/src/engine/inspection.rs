@@ -104,11 +104,11 @@ impl Engine {
             describe(&mut description);
             true
         });
-        self.tell_state(description.finish());
+        self.deliver_state(description.finish());
     }
 
     /// Tells the inspector that the running thread uses a state. Returns whether the inspector
-    /// wants a description; then [`Engine::tell_state`] must follow.
+    /// wants a description; then [`Engine::deliver_state`] must follow.
     pub fn wants_state(&self, state: usize, access: Access, place: Place) -> bool {
         let Some(inspector) = self.inspector.get() else { return false };
         let Some(position) = self.with(|s| s.position()) else { return false };
@@ -116,7 +116,7 @@ impl Engine {
     }
 
     /// Gives the inspector the state that it wants.
-    pub fn tell_state(&self, description: Result<String, Undescribed>) {
+    pub fn deliver_state(&self, description: Result<String, Undescribed>) {
         if let Some(inspector) = self.inspector.get() {
             inspector.sees(description);
         }

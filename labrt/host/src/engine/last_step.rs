@@ -50,7 +50,7 @@ impl LastStep {
     }
 
     /// Records a new task. Its `index` is either a reused one or the next one.
-    pub(crate) fn note_task(&self, index: u32, task: &Task) {
+    pub(crate) fn record_task(&self, index: u32, task: &Task) {
         let identity = (task.name.clone(), task.domain.clone(), task.spawned_at);
         let mut tasks = self.tasks.lock();
         match tasks.get_mut(index as usize) {
@@ -59,7 +59,7 @@ impl LastStep {
         }
     }
 
-    pub(crate) fn note_step(&self, running: u32, place: Place, nanos: u64) {
+    pub(crate) fn record_step(&self, running: u32, place: Place, nanos: u64) {
         self.running.store(running, Relaxed);
         let (location, line) = match place {
             Place::Rust(location) => (ptr::from_ref(location), ptr::null()),
@@ -71,7 +71,7 @@ impl LastStep {
     }
 
     /// Records that the scheduler loop is running again, and no task is.
-    pub(crate) fn note_end_of_turn(&self) {
+    pub(crate) fn record_end_of_turn(&self) {
         self.running.store(NOBODY, Relaxed);
     }
 
@@ -82,7 +82,7 @@ impl LastStep {
     pub(crate) fn running(&self) -> Option<Running> {
         let index = self.running.load(Relaxed) as usize;
         let (name, domain, spawned_at) = self.tasks.lock().get(index)?.clone();
-        // SAFETY: each pointer is null, or `note_step` made it of a `Place`, which lives forever.
+        // SAFETY: each pointer is null, or `record_step` made it of a `Place`, which lives forever.
         let (location, line) =
             unsafe { (self.location.load(Relaxed).as_ref(), self.line.load(Relaxed).as_ref()) };
         let place = location.map(Place::Rust).or(line.map(Place::Guest))?;

@@ -14,9 +14,9 @@ use super::task_id::{TaskWait, Wake};
 use crate::Place;
 use crate::config::LockWatch;
 use crate::domain::Domain;
-use crate::failure::FailureKind;
 use crate::kill::Killed;
 use crate::operation::Operation;
+use crate::run_error::RunErrorKind;
 
 /// The generation of a wait that never begins. The first wait of a task has a later one.
 const NEVER: u64 = 0;
@@ -128,7 +128,7 @@ impl State {
             }
         };
         if let Some(last_step) = &self.last_step {
-            last_step.note_task(index, &self.tasks[index as usize]);
+            last_step.record_task(index, &self.tasks[index as usize]);
         }
         if self.journal.is_some() {
             self.write_spawn(index);
@@ -150,7 +150,7 @@ impl State {
             "{} lab threads are alive at once, and the limit is {}; {} of them were spawned at {}",
             self.live, self.config.limits.live_threads, most.1, most.0
         );
-        self.fail(FailureKind::TooManyThreads, message, None);
+        self.fail(RunErrorKind::TooManyThreads, message, None);
         // A table of ten thousand threads would hide the important line.
         if let Some(failure) = &mut self.failure {
             failure.threads.truncate(20);

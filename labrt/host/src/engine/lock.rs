@@ -86,7 +86,7 @@ impl LockCell {
         self.with(engine, |lock| {
             engine.with(|s| {
                 if !lock.is_shared && !s.undisturbed {
-                    lock.note_user(s, address);
+                    lock.record_user(s, address);
                 }
                 let reads = operation == Operation::Read;
                 let is_free = lock.holder == NOBODY
@@ -104,7 +104,7 @@ impl LockCell {
                     let task = &mut s.tasks[s.running as usize];
                     task.held.push(HeldLock { address, is_shared: lock.is_shared, place });
                     if task.serves {
-                        s.note_served_lock(address);
+                        s.record_served_lock(address);
                     }
                     if s.journal.is_some() {
                         s.write(s.position(), Action::Locks);
@@ -148,13 +148,13 @@ impl LockCell {
 
 impl LockState {
     /// Notes that the running task wants this lock.
-    fn note_user(&mut self, s: &mut State, address: usize) {
+    fn record_user(&mut self, s: &mut State, address: usize) {
         let Some(task) = s.tasks.get(s.running as usize) else { return };
         let first = *self.first_user.get_or_insert(task.uid);
         if first != task.uid {
             self.is_shared = true;
-            s.note_shared_lock(address, first, &[self.holder]);
-            s.note_shared_lock(address, first, &self.readers);
+            s.record_shared_lock(address, first, &[self.holder]);
+            s.record_shared_lock(address, first, &self.readers);
         }
     }
 

@@ -7,8 +7,8 @@ use std::panic::PanicHookInfo;
 use std::time::Duration;
 
 use super::state::Engine;
-use crate::failure::FailureKind;
 use crate::panics;
+use crate::run_error::RunErrorKind;
 
 thread_local! {
     /// Whether a task of this OS thread was frozen while it unwound. std then counts its panic
@@ -22,7 +22,7 @@ pub(crate) fn is_unwinding() -> Option<bool> {
 }
 
 /// Notes that the running task is about to be frozen, possibly in the middle of a panic.
-pub(crate) fn note_freeze() {
+pub(crate) fn record_freeze() {
     if std::thread::panicking() {
         NEVER_ENDS.set(true);
     }
@@ -69,7 +69,7 @@ impl Engine {
             Some(record) => (record.message, Some(record.backtrace)),
             None => (panics::message_without_record(payload), None),
         };
-        self.with(|s| s.fail(FailureKind::Panic, message, backtrace));
+        self.with(|s| s.fail(RunErrorKind::Panic, message, backtrace));
     }
 
     /// Fails the run with the running task's latest panic, if there is one. The task would have to
@@ -78,7 +78,7 @@ impl Engine {
         let record =
             self.with(|s| s.tasks.get_mut(s.running as usize).and_then(|task| task.panics.pop()));
         if let Some(record) = record {
-            self.with(|s| s.fail(FailureKind::Panic, record.message, Some(record.backtrace)));
+            self.with(|s| s.fail(RunErrorKind::Panic, record.message, Some(record.backtrace)));
         }
     }
 }

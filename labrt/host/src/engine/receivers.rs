@@ -25,7 +25,7 @@ impl Default for Receivers {
 
 impl Receivers {
     /// Notes that the task with this `uid` and slot receives.
-    pub(super) fn note(&self, uid: u64, slot: u32) {
+    pub(super) fn record(&self, uid: u64, slot: u32) {
         let caller = uid << 32 | u64::from(slot);
         let before = self.only.load(Relaxed);
         if before != caller {

@@ -14,8 +14,8 @@ use super::watchdog::rounds;
 use super::{entropy, safety_net};
 use crate::Place;
 use crate::config::RunConfig;
-use crate::failure::{Failure, FailureKind};
 use crate::outcome::{Outcome, RunReport};
+use crate::run_error::{RunError, RunErrorKind};
 
 static RUNS: AtomicU64 = AtomicU64::new(1);
 
@@ -31,15 +31,15 @@ pub(crate) fn run(config: &RunConfig, main: Box<dyn FnOnce() + Send>, place: Pla
     let failure = match spawned.map(std::thread::JoinHandle::join) {
         Ok(Ok(outcome)) => return outcome,
         Ok(Err(_)) => {
-            (FailureKind::Host, "the engine itself panicked; this is a bug in labrt".to_owned())
+            (RunErrorKind::Host, "the engine itself panicked; this is a bug in labrt".to_owned())
         }
         Err(refusal) => {
-            (FailureKind::TooManyThreads, format!("the system refused a thread: {refusal}"))
+            (RunErrorKind::TooManyThreads, format!("the system refused a thread: {refusal}"))
         }
     };
     Outcome {
-        result: Err(Failure::of_the_run(failure.0, failure.1)),
-        findings: Vec::new(),
+        result: Err(RunError::without_thread(failure.0, failure.1)),
+        warnings: Vec::new(),
         report: RunReport::default(),
     }
 }
@@ -62,12 +62,12 @@ fn simulate(config: &RunConfig, main: Box<dyn FnOnce() + Send>, place: Place) ->
     engine.end_all_tasks();
     drop((watched, net, seeded));
 
-    let (failure, findings, report) =
-        engine.with(|s| (s.failure.take(), std::mem::take(&mut s.findings), s.report));
+    let (failure, warnings, report) =
+        engine.with(|s| (s.failure.take(), std::mem::take(&mut s.warnings), s.report));
     drop(entered);
     LIVE_RUNS.lock().retain(|live| *live != id);
     let result = failure.map_or(Ok(()), Err);
-    Outcome { result, findings, report: RunReport { elapsed, ..report } }
+    Outcome { result, warnings, report: RunReport { elapsed, ..report } }
 }
 
 fn watch_without_net(engine: &Engine, config: &RunConfig) -> impl Sized + use<> {

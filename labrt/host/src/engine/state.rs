@@ -22,10 +22,10 @@ use super::task_id::NOBODY;
 use super::timers::Timers;
 use crate::config::{Limits, RunConfig};
 use crate::domain::Domain;
-use crate::failure::{Failure, FailureKind, Finding, FindingKind};
 use crate::inspection::Inspector;
 use crate::journal::Journal;
 use crate::outcome::RunReport;
+use crate::run_error::{RunError, RunErrorKind, RuntimeWarning, WarningKind};
 use crate::seconds::Seconds;
 use crate::seeds::seeded;
 
@@ -96,20 +96,20 @@ pub(crate) struct State {
     /// Machines that the loop must crash.
     pub(crate) crashes: Vec<Arc<Domain>>,
     pub(crate) live: usize,
-    pub(crate) failure: Option<Failure>,
-    pub(crate) findings: Vec<Finding>,
+    pub(crate) failure: Option<RunError>,
+    pub(crate) warnings: Vec<RuntimeWarning>,
     /// For the strict lock watch, by machine and address of a lock: `None` if a handler or a call
     /// of the harness has taken it, and otherwise the first wait under it. See
-    /// [`State::note_served_lock`].
-    pub(crate) watched_locks: BTreeMap<(u32, usize), Option<FindingKind>>,
+    /// [`State::record_served_lock`].
+    pub(crate) watched_locks: BTreeMap<(u32, usize), Option<WarningKind>>,
     /// Called after each turn of a task, with the name of its machine.
     pub(crate) after_turns: Option<TurnHook>,
     pub(crate) journal: Option<Journal>,
     /// The states that the inspector can see, by the address of their lock.
     pub(super) shown_states: BTreeMap<usize, Rc<ShownState>>,
     pub(super) state_count: usize,
-    /// The findings about waits under locks that only one thread has taken so far: the address of
-    /// each lock, the `uid` of that thread, and the index in `findings`.
+    /// The warnings about waits under locks that only one thread has taken so far: the address of
+    /// each lock, the `uid` of that thread, and the index in `warnings`.
     pub(crate) private_waits: BTreeSet<(usize, u64, usize)>,
     pub(crate) unlocker: Unlocker,
 }
@@ -167,13 +167,13 @@ impl Engine {
                 timers: Timers::default(),
                 rng,
                 interruptions,
-                domain: Arc::new(Domain::of_run()),
+                domain: Arc::new(Domain::for_run()),
                 machines: Vec::new(),
                 crashes: Vec::new(),
                 unlocker: Unlocker::Holder,
                 live: 0,
                 failure: None,
-                findings: Vec::new(),
+                warnings: Vec::new(),
                 watched_locks: BTreeMap::new(),
                 after_turns: None,
                 journal: None,
@@ -220,24 +220,24 @@ fn entered_twice() -> ! {
 }
 
 impl State {
-    /// Records a finding about `task`. If the same finding exists, only counts it. Returns its
-    /// index in `findings`.
-    pub(crate) fn add_finding(&mut self, kind: FindingKind, task: u32) -> usize {
-        if let Some(known) = self.findings.iter().position(|known| known.kind == kind) {
-            self.findings[known].count += 1;
+    /// Records a warning about `task`. If the same warning exists, only counts it. Returns its
+    /// index in `warnings`.
+    pub(crate) fn add_warning(&mut self, kind: WarningKind, task: u32) -> usize {
+        if let Some(known) = self.warnings.iter().position(|known| known.kind == kind) {
+            self.warnings[known].count += 1;
             return known;
         }
         let (thread, machine) = self.names_of(task);
         let at = Duration::from_nanos(self.now);
         // A wait under a lock does harm only if another thread wants that lock.
-        let is_harmless = matches!(kind, FindingKind::WaitUnderLock { .. });
-        self.findings.push(Finding { kind, thread, machine, at, count: 1, is_harmless });
-        self.findings.len() - 1
+        let is_harmless = matches!(kind, WarningKind::WaitUnderLock { .. });
+        self.warnings.push(RuntimeWarning { kind, thread, machine, at, count: 1, is_harmless });
+        self.warnings.len() - 1
     }
 
     /// Ends the run with this failure, unless it has already failed. From now on every task is only
     /// unwound.
-    pub(crate) fn fail(&mut self, kind: FailureKind, message: String, backtrace: Option<String>) {
+    pub(crate) fn fail(&mut self, kind: RunErrorKind, message: String, backtrace: Option<String>) {
         self.attention = true;
         if self.ending {
             return;
@@ -245,7 +245,7 @@ impl State {
         self.ending = true;
         let running = self.tasks.get(self.running as usize);
         let live = self.tasks.iter().filter(|task| task.state != RunState::Done);
-        self.failure = Some(Failure {
+        self.failure = Some(RunError {
             kind,
             thread: running.map(Task::name),
             machine: running.and_then(|task| task.domain.machine.clone()),
@@ -275,7 +275,7 @@ impl State {
         self.report.steps += 1;
         self.now += STEP_COST_NANOS;
         self.pulse.beat();
-        self.note_step();
+        self.record_step();
         let mixed = self.tasks[self.running as usize].uid ^ self.now << 16;
         let hash = self.report.event_hash.rotate_left(5) ^ mixed;
         self.report.event_hash = hash.wrapping_mul(0x517c_c1b7_2722_0a95);
@@ -285,9 +285,9 @@ impl State {
     }
 
     #[inline(always)]
-    pub(crate) fn note_step(&self) {
+    pub(crate) fn record_step(&self) {
         if let Some(last_step) = &self.last_step {
-            last_step.note_step(self.running, self.tasks[self.running as usize].place, self.now);
+            last_step.record_step(self.running, self.tasks[self.running as usize].place, self.now);
         }
     }
 
@@ -298,19 +298,19 @@ impl State {
         let place = self.tasks[self.running as usize].place;
         self.look_at = steps_max.min(steps + LOOK_EVERY_STEPS);
         if self.busy_watch.finds_loop(steps, place) {
-            busy_loop::tell(&self.tasks[self.running as usize].name(), place);
+            busy_loop::print_notice(&self.tasks[self.running as usize].name(), place);
         }
         if steps_max <= steps {
             let message = format!(
                 "{steps} steps were taken; the last one is at {place}: does a loop there wait for something without blocking?"
             );
-            self.fail(FailureKind::StepLimit, message, None);
+            self.fail(RunErrorKind::StepLimit, message, None);
         } else if wall < framework(|| self.began.elapsed()) {
             let message = format!(
                 "the run is still going on after {} of wall time, {steps} steps; the last one is at {place}: a slow machine, or a program that never ends?",
                 Seconds(wall)
             );
-            self.fail(FailureKind::WallLimit, message, None);
+            self.fail(RunErrorKind::WallLimit, message, None);
         }
     }
 }

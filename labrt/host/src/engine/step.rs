@@ -11,10 +11,10 @@ use super::task::{Needs, RunState, Wait};
 use super::task_id::{NOBODY, TaskWait, Wake};
 use super::timers::Effect;
 use crate::Place;
-use crate::failure::FailureKind;
 use crate::journal::Action;
 use crate::kill;
 use crate::operation::Operation;
+use crate::run_error::RunErrorKind;
 
 /// If a killed thread's clean-up code does this many operations, it counts as an endless loop.
 const INERT_OPERATIONS_MAX: u32 = 100_000;
@@ -235,7 +235,7 @@ impl Engine {
 
     /// Ends the run with a failure of the host, and the running task with it.
     pub(crate) fn fail_and_unwind(&self, message: String) -> ! {
-        self.with(|s| s.fail(FailureKind::Host, message, None));
+        self.with(|s| s.fail(RunErrorKind::Host, message, None));
         if std::thread::panicking() {
             self.freeze(); // a second unwinding would end the process
         }
@@ -260,7 +260,7 @@ impl Engine {
 
     /// Suspends the running task forever, because it can neither go on nor be unwound.
     pub(crate) fn freeze(&self) -> ! {
-        panics::note_freeze();
+        panics::record_freeze();
         self.with(|s| {
             if let Some(task) = s.tasks.get_mut(s.running as usize) {
                 task.killed = true;

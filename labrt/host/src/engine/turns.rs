@@ -10,7 +10,7 @@ use super::state::{Engine, STEP_COST_NANOS, State};
 use super::task::RunState;
 use super::task_id::{NOBODY, Wake};
 use super::timers::Effect;
-use crate::failure::FailureKind;
+use crate::run_error::RunErrorKind;
 use crate::seconds::Seconds;
 
 impl Engine {
@@ -50,7 +50,7 @@ impl Engine {
             let carrier = task.carrier.take();
             s.attention = s.ending || killed;
             if s.ending {
-                s.note_step();
+                s.record_step();
             } else {
                 s.enter_step();
             }
@@ -65,7 +65,7 @@ impl Engine {
                         "the system refused another stack ({refusal}) with {} lab threads alive",
                         s.live
                     );
-                    s.fail(FailureKind::TooManyThreads, message, None);
+                    s.fail(RunErrorKind::TooManyThreads, message, None);
                     s.finish_task(index);
                     s.running = NOBODY;
                 });
@@ -76,7 +76,7 @@ impl Engine {
         let hook = self.with(|s| {
             s.running = NOBODY;
             if let Some(last_step) = &s.last_step {
-                last_step.note_end_of_turn();
+                last_step.record_end_of_turn();
             }
             s.after_turns.take()
         });
@@ -173,7 +173,7 @@ impl State {
         if limit < Duration::from_nanos(self.now) {
             let message =
                 format!("the run is still going on after {} of virtual time", Seconds(limit));
-            self.fail(FailureKind::VirtualTimeLimit, message, None);
+            self.fail(RunErrorKind::VirtualTimeLimit, message, None);
             return None;
         }
         if self.chosen.is_some() {
@@ -188,7 +188,7 @@ impl State {
         match next {
             Some(at) => {
                 if self.now < at {
-                    self.busy_watch.note_pause(self.report.steps);
+                    self.busy_watch.record_pause(self.report.steps);
                 }
                 let limit_nanos = u64::try_from(limit.as_nanos()).unwrap_or(u64::MAX);
                 // Don't go beyond the limit: the report shows the state at the limit.
@@ -198,7 +198,7 @@ impl State {
                 // Nothing can happen any more.
                 let message = "every thread waits for another one".to_owned();
                 self.now += STEP_COST_NANOS;
-                self.fail(FailureKind::NobodyCanRun, message, None);
+                self.fail(RunErrorKind::NobodyCanRun, message, None);
             }
         }
         None

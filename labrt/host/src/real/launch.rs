@@ -11,12 +11,12 @@ use super::run::{RealRun, crash};
 use super::thread::RealThread;
 use crate::Place;
 use crate::domain::Domain;
-use crate::failure::FailureKind;
+use crate::run_error::RunErrorKind;
 
 /// Drops `value` on a thread that is being unwound, so that its destructors have no effect through
 /// labrt.
 pub(crate) fn discard(run: &Arc<RealRun>, value: impl Send + 'static, place: Place) {
-    let grave = Arc::new(Domain::of_run());
+    let grave = Arc::new(Domain::for_run());
     let here = grave.clone();
     let bury = move || {
         let _dropped_while_unwinding = value;
@@ -58,7 +58,7 @@ pub(crate) fn launch(
         domain.live.fetch_sub(1, SeqCst);
         run.retire_thread();
         let message = format!("the system refused another thread: {refusal}");
-        run.stop_at_limit(FailureKind::TooManyThreads, message);
+        run.stop_at_limit(RunErrorKind::TooManyThreads, message);
     }
 }
 

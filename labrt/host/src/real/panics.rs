@@ -4,9 +4,9 @@ use std::any::Any;
 use std::panic::PanicHookInfo;
 
 use super::thread::RealThread;
-use crate::failure::{Failure, FailureKind};
 use crate::kill::Killed;
 use crate::panics;
+use crate::run_error::{RunError, RunErrorKind};
 
 impl RealThread {
     /// Handles a panic of this thread; `before` is the previous panic hook.
@@ -26,7 +26,7 @@ impl RealThread {
         let at = self.run.now();
         // Note the failure before the backtrace, which may take longer than the run still lasts.
         let message = format!("{}\nthe thread has not ended since", panics::message(info));
-        let failure = Failure { at, ..self.failure(FailureKind::Panic, message) };
+        let failure = RunError { at, ..self.failure(RunErrorKind::Panic, message) };
         self.run.panicked.lock().push((self.ordinal, failure));
         let record = panics::record(at, info);
         // A second panic, while the first may be unwinding, may end the process before the run has
@@ -45,12 +45,12 @@ impl RealThread {
             return;
         }
         self.run.stop_by_panic(match record {
-            Some(record) => Failure {
+            Some(record) => RunError {
                 at: record.at,
                 backtrace: Some(record.backtrace),
-                ..self.failure(FailureKind::Panic, record.message)
+                ..self.failure(RunErrorKind::Panic, record.message)
             },
-            None => self.failure(FailureKind::Panic, panics::message_without_record(payload)),
+            None => self.failure(RunErrorKind::Panic, panics::message_without_record(payload)),
         });
     }
 }

@@ -8,8 +8,8 @@ use parking_lot::{Condvar, Mutex};
 
 use crate::config::RunConfig;
 use crate::domain::Domain;
-use crate::failure::{Failure, FailureKind};
 use crate::outcome::{Outcome, RunReport};
+use crate::run_error::{RunError, RunErrorKind};
 
 /// When a run ends, how long it waits for threads that compute or wait outside labrt.
 const LEFTOVER_GRACE: Duration = Duration::from_secs(2);
@@ -23,7 +23,7 @@ struct Progress {
     live: usize,
     /// All machines of the run, until it is over.
     machines: Vec<Arc<Domain>>,
-    failure: Option<Failure>,
+    failure: Option<RunError>,
     /// Main has ended: what happens now no longer counts. A panic that began earlier does.
     over: bool,
     /// The delayed actions, in the order of their deadlines. Those with the same deadline are in
@@ -44,7 +44,7 @@ pub struct RealRun {
     changed: Condvar,
     /// The panics of threads that have not ended, with the threads' numbers. The hook may still be
     /// collecting the backtrace, or a destructor may keep the thread alive forever.
-    pub(super) panicked: Mutex<Vec<(u64, Failure)>>,
+    pub(super) panicked: Mutex<Vec<(u64, RunError)>>,
 }
 
 impl RealRun {
@@ -69,7 +69,7 @@ impl RealRun {
         let mut progress = self.progress.lock();
         let report = RunReport { elapsed, leaked: progress.live as u64, ..progress.report };
         let result = progress.failure.take().map_or(Ok(()), Err);
-        Outcome { result, findings: Vec::new(), report }
+        Outcome { result, warnings: Vec::new(), report }
     }
 
     /// Runs `action` after `delay`, on the OS thread that started the run. Actions run in the order
@@ -129,7 +129,7 @@ impl RealRun {
 
     /// Ends the run with `failure`, if this is the first failure and main has not returned. Never
     /// waits: the caller goes on to its next labrt call, and dies there like all others.
-    pub fn stop(&self, failure: Failure) {
+    pub fn stop(&self, failure: RunError) {
         let mut progress = self.progress.lock();
         if !progress.over && progress.failure.is_none() {
             progress.failure = Some(failure);
@@ -139,7 +139,7 @@ impl RealRun {
 
     /// Like `stop`, for a panic. The earliest panic wins over failures that were found later, and
     /// it counts even if main has returned since.
-    pub(super) fn stop_by_panic(&self, panic: Failure) {
+    pub(super) fn stop_by_panic(&self, panic: RunError) {
         let mut progress = self.progress.lock();
         if progress.failure.as_ref().is_none_or(|known| panic.at < known.at) {
             progress.failure = Some(panic);
@@ -148,8 +148,8 @@ impl RealRun {
     }
 
     /// Stops the run, because it has reached a limit of its own or of the system.
-    pub(super) fn stop_at_limit(&self, kind: FailureKind, message: String) {
-        self.stop(Failure { at: self.now(), ..Failure::of_the_run(kind, message) });
+    pub(super) fn stop_at_limit(&self, kind: RunErrorKind, message: String) {
+        self.stop(RunError { at: self.now(), ..RunError::without_thread(kind, message) });
     }
 
     /// Counts a new thread, and returns its number. If there are too many threads, stops the run
@@ -163,7 +163,7 @@ impl RealRun {
                 "{live} lab threads would be alive at once, and the limit is {}",
                 self.config.limits.live_threads
             );
-            self.stop_at_limit(FailureKind::TooManyThreads, message);
+            self.stop_at_limit(RunErrorKind::TooManyThreads, message);
             return None;
         }
         progress.live = live;
@@ -183,7 +183,7 @@ impl RealRun {
     /// Adds a machine to the run. If the run is over, the machine has already crashed.
     pub(crate) fn new_machine(&self, name: String) -> Arc<Domain> {
         let mut progress = self.progress.lock();
-        let machine = Arc::new(Domain::of_machine(progress.machines.len() as u32, name));
+        let machine = Arc::new(Domain::for_machine(progress.machines.len() as u32, name));
         if progress.over {
             crash(&machine)
         } else {

@@ -9,8 +9,8 @@ use super::run::RealRun;
 use super::thread::RealThread;
 use crate::Place;
 use crate::config::RunConfig;
-use crate::failure::FailureKind;
 use crate::outcome::Outcome;
+use crate::run_error::RunErrorKind;
 
 impl RealRun {
     /// Runs `main` on a lab thread of its own. Meanwhile the calling OS thread runs the actions of
@@ -29,7 +29,7 @@ impl RealRun {
         let late = run.clone();
         run.after(config.limits.wall, move || {
             let message = format!("the run took {:?} of wall time", late.config.limits.wall);
-            late.stop_at_limit(FailureKind::WallLimit, message);
+            late.stop_at_limit(RunErrorKind::WallLimit, message);
         });
         let run_of_main = run.clone();
         launch(&run, &run.domain, "main".into(), place, main, move |_| run_of_main.finish());

@@ -12,10 +12,10 @@ use rand::rngs::ChaCha8Rng;
 use super::run::RealRun;
 use crate::Place;
 use crate::domain::Domain;
-use crate::failure::{Failure, FailureKind};
 use crate::kill;
 use crate::operation::Operation;
 use crate::panics::PanicRecord;
+use crate::run_error::{RunError, RunErrorKind};
 use crate::thread_report::{ThreadReport, WaitReport};
 
 /// A lab thread under the real clock. It is not `Sync`: only its own OS thread uses it.
@@ -92,12 +92,12 @@ impl RealThread {
     }
 
     /// A failure of this thread at this moment.
-    pub(crate) fn failure(&self, kind: FailureKind, message: String) -> Failure {
-        Failure {
+    pub(crate) fn failure(&self, kind: RunErrorKind, message: String) -> RunError {
+        RunError {
             thread: Some(self.name.to_string()),
             machine: self.domain.machine.clone(),
             at: self.run.now(),
-            ..Failure::of_the_run(kind, message)
+            ..RunError::without_thread(kind, message)
         }
     }
 

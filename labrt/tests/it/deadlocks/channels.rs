@@ -4,7 +4,7 @@
 use labrt::channel::{Receiver, RecvTimeoutError, Sender, bounded, unbounded};
 use labrt::sync::{Arc, Mutex};
 use labrt::thread;
-use labrt_host::{FailureKind, Machine, Operation, Place, RunConfig, event, oneshot, run};
+use labrt_host::{Machine, Operation, Place, RunConfig, RunErrorKind, event, oneshot, run};
 
 use super::common::{MILLI, SECOND, accepted, assert_cycle, deadlock, named};
 use crate::lines::Lines;
@@ -290,7 +290,7 @@ fn a_reply_that_never_comes_is_reported_when_no_thread_can_run() {
         let _ = receiver.recv();
     });
     let failure = outcome.result.expect_err("the run fails");
-    assert_eq!(failure.kind, FailureKind::NobodyCanRun, "no thread can run: {failure}");
+    assert_eq!(failure.kind, RunErrorKind::NobodyCanRun, "no thread can run: {failure}");
     let wait = failure.threads[0].waits.as_ref().expect("main waits");
     assert_eq!(
         (wait.operation, wait.place.line()),

@@ -5,7 +5,7 @@ use std::panic::Location;
 
 use labrt::thread::{self, Builder, JoinHandle};
 use labrt::time::Duration;
-use labrt_host::{Failure, FailureKind, FindingKind, Operation, Policy, RunConfig, run};
+use labrt_host::{Operation, Policy, RunConfig, RunError, RunErrorKind, WarningKind, run};
 
 pub(crate) const SECOND: Duration = Duration::from_secs(1);
 pub(crate) const MILLI: Duration = Duration::from_millis(1);
@@ -33,7 +33,7 @@ pub(crate) fn ticker() {
 /// Runs `program`, which must deadlock, next to a ticker and a main thread that would sleep for a
 /// minute. The cycle must be found when it forms.
 #[track_caller]
-pub(crate) fn deadlock(program: impl Fn() + Clone + Send + 'static) -> Failure {
+pub(crate) fn deadlock(program: impl Fn() + Clone + Send + 'static) -> RunError {
     for policy in POLICIES {
         for seed in 0..3 {
             let program = program.clone();
@@ -47,7 +47,7 @@ pub(crate) fn deadlock(program: impl Fn() + Clone + Send + 'static) -> Failure {
             let failure = outcome.result.expect_err("the run fails");
             assert_eq!(
                 failure.kind,
-                FailureKind::DeadlockCycle,
+                RunErrorKind::DeadlockCycle,
                 "{policy:?}, seed {seed}: {failure}"
             );
             assert_eq!(leaked, 0, "{policy:?}, seed {seed}: deadlocked threads can still be ended");
@@ -75,10 +75,10 @@ pub(crate) fn deadlock(program: impl Fn() + Clone + Send + 'static) -> Failure {
 }
 
 /// The threads that the message counts as part of the cycle.
-fn cycle(failure: &Failure) -> impl Iterator<Item = &labrt_host::watch::ThreadReport> {
+fn cycle(failure: &RunError) -> impl Iterator<Item = &labrt_host::watch::ThreadReport> {
     failure.threads.iter().filter(|thread| {
         let line = thread.to_string();
-        failure.message.lines().any(|of_cycle| of_cycle.trim() == line.trim())
+        failure.message.lines().any(|cycle_line| cycle_line.trim() == line.trim())
     })
 }
 
@@ -87,7 +87,7 @@ fn cycle(failure: &Failure) -> impl Iterator<Item = &labrt_host::watch::ThreadRe
 pub(crate) type Member<'a> = (&'a str, Operation, u32, &'a [u32]);
 
 #[track_caller]
-pub(crate) fn assert_cycle(failure: &Failure, mut expected: Vec<Member<'_>>) {
+pub(crate) fn assert_cycle(failure: &RunError, mut expected: Vec<Member<'_>>) {
     let file = Location::caller().file();
     let holds: Vec<Vec<u32>> = cycle(failure)
         .map(|thread| thread.holds.iter().map(|place| place.line()).collect())
@@ -129,9 +129,9 @@ pub(crate) fn accepted(program: impl Fn() + Clone + Send + 'static) {
             if let Err(failure) = &outcome.result {
                 panic!("{policy:?}, seed {seed}: {failure}");
             }
-            for finding in &outcome.findings {
-                let forgotten = matches!(finding.kind, FindingKind::ForgottenNotify { .. });
-                assert!(!forgotten, "{policy:?}, seed {seed}: {finding}");
+            for warning in &outcome.warnings {
+                let forgotten = matches!(warning.kind, WarningKind::ForgottenNotify { .. });
+                assert!(!forgotten, "{policy:?}, seed {seed}: {warning}");
             }
         }
     }

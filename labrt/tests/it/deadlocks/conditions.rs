@@ -3,7 +3,7 @@
 use labrt::sync::{Arc, Condvar, Mutex};
 use labrt::thread;
 use labrt::time::{Duration, Instant};
-use labrt_host::{FailureKind, FindingKind, Operation, Outcome, RunConfig, run};
+use labrt_host::{Operation, Outcome, RunConfig, RunErrorKind, WarningKind, run};
 
 use super::common::{MILLI, POLICIES, SECOND, accepted, named, ticker};
 use crate::lines::Lines;
@@ -12,15 +12,15 @@ type Shared = Arc<(Mutex<u32>, Condvar)>;
 
 #[track_caller]
 fn only_forgotten_notify<T>(outcome: &Outcome<T>) -> (u32, u32, Duration, Duration, u64) {
-    let [finding] = &outcome.findings[..] else {
-        panic!("one finding: {:?}", outcome.findings);
+    let [warning] = &outcome.warnings[..] else {
+        panic!("one warning: {:?}", outcome.warnings);
     };
-    match finding.kind {
-        FindingKind::ForgottenNotify { waits_at, changed_at, since } => {
-            assert!(finding.to_string().starts_with("rule S2: "), "{finding}");
-            (waits_at.line(), changed_at.line(), since, finding.at, finding.count)
+    match warning.kind {
+        WarningKind::ForgottenNotify { waits_at, changed_at, since } => {
+            assert!(warning.to_string().starts_with("rule S2: "), "{warning}");
+            (waits_at.line(), changed_at.line(), since, warning.at, warning.count)
         }
-        _ => panic!("{finding}"),
+        _ => panic!("{warning}"),
     }
 }
 
@@ -52,14 +52,14 @@ fn a_change_without_a_notification() {
             forgets(&at, &Arc::default());
             thread::sleep(SECOND * 60);
         });
-        assert!(outcome.result.is_ok(), "a finding, no failure: {:?}", outcome.result);
+        assert!(outcome.result.is_ok(), "a warning, no failure: {:?}", outcome.result);
         let (waits, changed, since, at, count) = only_forgotten_notify(&outcome);
         assert_eq!(
             (waits, changed),
             (lines.of("wait"), lines.of("change")),
             "{policy:?}: both places"
         );
-        assert_eq!(outcome.findings[0].thread, "waiter", "who waits");
+        assert_eq!(outcome.warnings[0].thread, "waiter", "who waits");
         assert_eq!(count, 1, "once");
         assert!(
             SECOND * 2 <= since && since < SECOND * 2 + MILLI,
@@ -69,7 +69,7 @@ fn a_change_without_a_notification() {
             SECOND * 3 <= at && at < SECOND * 3 + MILLI * 20,
             "reported a second later: {at:?}"
         );
-        let text = outcome.findings[0].to_string();
+        let text = outcome.warnings[0].to_string();
         let begin = format!("rule S2: the condition of the Condvar wait at {}:{waits}:", file!());
         assert!(text.starts_with(&begin), "{begin}\nbegins\n{text}");
         let end = format!(
@@ -285,7 +285,7 @@ fn a_plain_wait_that_nobody_ends_is_reported_when_no_thread_can_run() {
         let _ = waiter.join();
     });
     let failure = outcome.result.expect_err("the run fails");
-    assert_eq!(failure.kind, FailureKind::NobodyCanRun, "{failure}");
+    assert_eq!(failure.kind, RunErrorKind::NobodyCanRun, "{failure}");
     assert!(
         SECOND <= failure.at && failure.at < SECOND + MILLI,
         "reported when it forms: {failure}"
@@ -324,7 +324,7 @@ fn a_wait_under_a_second_lock_that_the_notifier_needs() {
         shared.1.notify_all();
     });
     let failure = outcome.result.expect_err("the run fails");
-    assert_eq!(failure.kind, FailureKind::NobodyCanRun, "{failure}");
+    assert_eq!(failure.kind, RunErrorKind::NobodyCanRun, "{failure}");
     let main = failure.threads[0].waits.as_ref().expect("main waits");
     assert_eq!(
         (main.operation, main.place.line(), main.needs.as_deref()),

@@ -56,9 +56,9 @@ fn a_reader_does_not_wait_for_a_writer_that_has_crashed() {
         thread::sleep(MILLI);
         let machine = Machine::new("server 0");
         let theirs = locks.clone();
-        let of_dead = locks.clone();
+        let dead_locks = locks.clone();
         let writer = thread::spawn(move || drop(theirs.1.write()));
-        machine.spawn("dead writer", move || drop(of_dead.1.write()));
+        machine.spawn("dead writer", move || drop(dead_locks.1.write()));
         thread::sleep(MILLI);
         machine.crash();
 

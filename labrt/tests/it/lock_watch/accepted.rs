@@ -1,4 +1,4 @@
-//! An operation that does not wait, or that waits without a lock, causes no finding.
+//! An operation that does not wait, or that waits without a lock, causes no warning.
 
 use labrt::channel::{Select, bounded, unbounded};
 use labrt::sync::{Arc, Condvar, Mutex, RwLock};

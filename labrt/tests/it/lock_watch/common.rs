@@ -1,25 +1,25 @@
-//! Runs a program, and checks its findings about waits under a lock (rule L4).
+//! Runs a program, and checks its warnings about waits under a lock (rule L4).
 
 use std::panic::Location;
 
 use labrt::time::Duration;
-use labrt_host::{Finding, FindingKind, Operation, Policy, RunConfig, run};
+use labrt_host::{Operation, Policy, RunConfig, RuntimeWarning, WarningKind, run};
 
 use crate::lines::Lines;
 
 pub(crate) const MILLI: Duration = Duration::from_millis(1);
 
-/// The findings of a run, which must succeed.
+/// The warnings of a run, which must succeed.
 #[track_caller]
-pub(crate) fn findings(program: impl FnOnce() + Send + 'static) -> Vec<Finding> {
+pub(crate) fn warnings(program: impl FnOnce() + Send + 'static) -> Vec<RuntimeWarning> {
     let outcome =
         run(&RunConfig { policy: Policy::BlockingOnly, ..RunConfig::virtual_time(1) }, program);
     assert!(outcome.result.is_ok(), "the watch only warns: {:?}", outcome.result);
-    outcome.findings
+    outcome.warnings
 }
 
 /// `program` marks the line that takes a lock (`locked`) and the line that waits (`waits`). The run
-/// must have one finding, with these lines and this `count`.
+/// must have one warning, with these lines and this `count`.
 #[track_caller]
 pub(crate) fn told(
     operation: Operation,
@@ -29,12 +29,12 @@ pub(crate) fn told(
     let file = Location::caller().file();
     let lines = Lines::default();
     let theirs = lines.clone();
-    let findings = findings(move || program(&theirs));
-    let [finding] = &findings[..] else { panic!("one finding: {findings:?}") };
-    let FindingKind::WaitUnderLock { operation: found, waits_at, locked_at } = finding.kind else {
-        panic!("the finding is a wait under a lock: {finding}");
+    let warnings = warnings(move || program(&theirs));
+    let [warning] = &warnings[..] else { panic!("one warning: {warnings:?}") };
+    let WarningKind::WaitUnderLock { operation: found, waits_at, locked_at } = warning.kind else {
+        panic!("the warning is a wait under a lock: {warning}");
     };
-    assert!(finding.to_string().starts_with("rule L4: "), "{finding}");
+    assert!(warning.to_string().starts_with("rule L4: "), "{warning}");
     assert_eq!(found, operation, "the operation");
     assert_eq!(
         (locked_at.file(), waits_at.file()),
@@ -43,10 +43,10 @@ pub(crate) fn told(
     );
     assert_eq!(locked_at.line(), lines.of("locked"), "the line that takes the lock");
     assert_eq!(waits_at.line(), lines.of("waits"), "the line that waits");
-    assert_eq!(finding.count, count, "how many times");
+    assert_eq!(warning.count, count, "how many times");
 }
 
 #[track_caller]
 pub(crate) fn not_told(program: impl FnOnce() + Send + 'static) {
-    assert_eq!(findings(program), [], "no thread waits under a lock here");
+    assert_eq!(warnings(program), [], "no thread waits under a lock here");
 }

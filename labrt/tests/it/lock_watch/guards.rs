@@ -1,4 +1,4 @@
-//! Which locks count as held, and which of them the finding names.
+//! Which locks count as held, and which of them the warning names.
 
 use labrt::sync::{Condvar, Mutex, RwLock};
 use labrt::thread;

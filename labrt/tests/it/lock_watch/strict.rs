@@ -4,7 +4,7 @@ use labrt::channel::unbounded;
 use labrt::sync::{Arc, Condvar, Mutex};
 use labrt::thread;
 use labrt::time::Duration;
-use labrt_host::{FailureKind, LockWatch, Machine, RunConfig, run};
+use labrt_host::{LockWatch, Machine, RunConfig, RunErrorKind, run};
 
 use super::common::MILLI;
 use crate::lines::Lines;
@@ -25,9 +25,9 @@ fn strict_fails_at_the_first_one() {
     });
     let locked = lines.of("locked");
     let slept = lines.of("waits");
-    let count = outcome.findings.len();
+    let count = outcome.warnings.len();
     let failure = outcome.result.expect_err("the run fails");
-    assert_eq!(failure.kind, FailureKind::WaitUnderLock, "{failure}");
+    assert_eq!(failure.kind, RunErrorKind::WaitUnderLock, "{failure}");
     assert_eq!(failure.thread.as_deref(), Some("main"), "who");
     assert!(MILLI <= failure.at && failure.at < MILLI * 2, "at the wait, not after it: {failure}");
     let file = file!();
@@ -39,7 +39,7 @@ fn strict_fails_at_the_first_one() {
     let first = failure.to_string();
     let title = "rule L4: a thread waits while it holds a lock, thread 'main', at ";
     assert!(first.starts_with(title), "{title}\nbegins\n{first}");
-    assert_eq!(count, 1, "the wait is also a finding");
+    assert_eq!(count, 1, "the wait is also a warning");
 }
 
 /// The only difference is whether a call from outside the machine takes the lock, too.
@@ -63,7 +63,7 @@ fn strict_accepts_a_wait_under_a_lock_that_no_handler_needs() {
             }
         });
         let failure = outcome.result.err().map(|failure| failure.kind);
-        assert_eq!(failure, is_needed.then_some(FailureKind::WaitUnderLock), "{is_needed}");
+        assert_eq!(failure, is_needed.then_some(RunErrorKind::WaitUnderLock), "{is_needed}");
     }
 }
 

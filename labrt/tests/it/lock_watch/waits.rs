@@ -1,4 +1,4 @@
-//! Every operation that may wait causes a finding if the thread holds a lock.
+//! Every operation that may wait causes a warning if the thread holds a lock.
 
 use labrt::channel::{Select, bounded, unbounded};
 use labrt::sync::{Arc, Condvar, Mutex};

@@ -3,7 +3,7 @@
 use std::panic::Location;
 
 use labrt::time::Duration;
-use labrt_host::{Clock, Failure, FailureKind, Outcome, Policy, RunConfig, run};
+use labrt_host::{Clock, Outcome, Policy, RunConfig, RunError, RunErrorKind, run};
 
 pub(crate) const MILLI: Duration = Duration::from_millis(1);
 pub(crate) const FOREVER: Duration = Duration::from_secs(3000);
@@ -20,13 +20,16 @@ pub(crate) fn clocks() -> [RunConfig; 3] {
 
 /// Runs `program` under both clocks. It must fail with a panic.
 #[track_caller]
-pub(crate) fn panics(program: impl Fn() + Clone + Send + 'static, check: impl Fn(Clock, &Failure)) {
+pub(crate) fn panics(
+    program: impl Fn() + Clone + Send + 'static,
+    check: impl Fn(Clock, &RunError),
+) {
     for config in clocks() {
         let outcome = run(&config, program.clone());
         let clock = config.clock;
         let leaked = outcome.report.leaked;
         let failure = outcome.result.expect_err("the run fails");
-        assert_eq!(failure.kind, FailureKind::Panic, "{clock:?}: {failure}");
+        assert_eq!(failure.kind, RunErrorKind::Panic, "{clock:?}: {failure}");
         assert_eq!(leaked, 0, "{clock:?}: every thread could be ended: {failure}");
         check(clock, &failure);
     }
@@ -45,18 +48,18 @@ pub(crate) fn accepted(program: impl Fn() + Clone + Send + 'static) {
 
 /// The message begins with this text and names this line of the caller's file.
 #[track_caller]
-pub(crate) fn assert_text(failure: &Failure, text: &str, line: u32) {
+pub(crate) fn assert_text(failure: &RunError, text: &str, line: u32) {
     assert_text_at(failure, text, &format!("{}:{line}", Location::caller().file()));
 }
 
 /// The message begins with this text and names [`place_of_helper`].
 #[track_caller]
-pub(crate) fn assert_text_of_helper(failure: &Failure, text: &str) {
+pub(crate) fn assert_text_of_helper(failure: &RunError, text: &str) {
     assert_text_at(failure, text, &place_of_helper());
 }
 
 #[track_caller]
-fn assert_text_at(failure: &Failure, text: &str, place: &str) {
+fn assert_text_at(failure: &RunError, text: &str, place: &str) {
     let begin = format!("{text}\nat {place}:");
     assert!(failure.message.starts_with(&begin), "{begin}\nmust begin the message of\n{failure}");
 }

@@ -5,7 +5,7 @@ use std::panic::{AssertUnwindSafe, catch_unwind, panic_any};
 use labrt::channel::{Sender, bounded, unbounded};
 use labrt::sync::{Arc, Mutex};
 use labrt::thread;
-use labrt_host::{Clock, FailureKind, Machine, run};
+use labrt_host::{Clock, Machine, RunErrorKind, run};
 
 use super::common::{
     FOREVER, MILLI, accepted, assert_text, assert_text_of_helper, clocks, helper_that_panics,
@@ -72,7 +72,7 @@ fn with_a_destructor_that_waits() {
         let failure = outcome.result.expect_err("the run fails");
         assert_eq!(
             failure.kind,
-            FailureKind::Panic,
+            RunErrorKind::Panic,
             "the run reports the panic, not the wait: {failure}"
         );
         assert_text(&failure, "and then it waits", line);

@@ -10,7 +10,7 @@ use super::common::{
 };
 
 #[test]
-fn of_main() {
+fn in_main() {
     let line = line!() + 2;
     panics(
         || panic!("main gives up"),
@@ -23,7 +23,7 @@ fn of_main() {
 }
 
 #[test]
-fn of_a_named_thread_of_a_machine() {
+fn in_a_named_thread_of_a_machine() {
     panics(
         || {
             let machine = Machine::new("server 3");
@@ -67,7 +67,7 @@ fn of_a_named_thread_of_a_machine() {
 }
 
 #[test]
-fn of_a_detached_thread() {
+fn in_a_detached_thread() {
     let line = line!() + 4;
     panics(
         || {
@@ -88,7 +88,7 @@ fn of_a_detached_thread() {
 }
 
 #[test]
-fn of_a_thread_that_is_joined() {
+fn in_a_thread_that_is_joined() {
     let line = line!() + 4;
     panics(
         || {
@@ -104,7 +104,7 @@ fn of_a_thread_that_is_joined() {
 }
 
 #[test]
-fn of_a_machine_call() {
+fn in_a_machine_call() {
     panics(
         || {
             let machine = Machine::new("server 0");

@@ -8,7 +8,7 @@ use std::time::Duration;
 
 use super::common::{in_run, spawn, wait};
 use labrt_host::oneshot::{Completer, oneshot};
-use labrt_host::{Failure, FailureKind, Limits, Machine, RunConfig, run};
+use labrt_host::{Limits, Machine, RunConfig, RunError, RunErrorKind, run};
 
 const FOREVER: Duration = Duration::from_secs(3600);
 
@@ -16,7 +16,7 @@ fn config() -> RunConfig {
     RunConfig::real_time(1)
 }
 
-fn failure(main: impl FnOnce() + Send + 'static) -> Failure {
+fn failure(main: impl FnOnce() + Send + 'static) -> RunError {
     run(&config(), main).result.expect_err("the run fails")
 }
 
@@ -52,7 +52,7 @@ fn one_that_still_unwinds_when_main_returns_fails_the_run() {
         });
         wait(begins).expect("it panics");
     });
-    assert_eq!(failure.kind, FailureKind::Panic, "{failure}");
+    assert_eq!(failure.kind, RunErrorKind::Panic, "{failure}");
     assert!(failure.message.starts_with("late news\nat "), "{failure}");
     assert!(failure.backtrace.is_some(), "the report is complete: {failure}");
 }
@@ -69,7 +69,7 @@ fn one_whose_machine_crashes_while_it_unwinds_fails_the_run() {
         wait(begins).expect("it panics");
         machine.crash();
     });
-    assert_eq!(failure.kind, FailureKind::Panic, "{failure}");
+    assert_eq!(failure.kind, RunErrorKind::Panic, "{failure}");
     assert!(failure.message.starts_with("in the last moment\nat "), "{failure}");
     assert_eq!(failure.machine.as_deref(), Some("server"), "{failure}");
 }
@@ -87,7 +87,7 @@ fn one_whose_thread_never_ends_fails_the_run() {
         wait(begins).expect("it panics");
     });
     release.store(true, SeqCst);
-    assert_eq!(failure.kind, FailureKind::Panic, "{failure}");
+    assert_eq!(failure.kind, RunErrorKind::Panic, "{failure}");
     assert!(failure.message.starts_with("no end\nat "), "{failure}");
     assert!(failure.message.ends_with("\nthe thread has not ended since"), "{failure}");
 }
@@ -110,7 +110,7 @@ fn one_whose_destructors_wait_is_reported_and_not_the_wall_limit() {
         handle.join().is_ok()
     });
     let failure = outcome.result.expect_err("the run fails");
-    assert_eq!(failure.kind, FailureKind::Panic, "{failure}");
+    assert_eq!(failure.kind, RunErrorKind::Panic, "{failure}");
     assert!(failure.message.starts_with("nobody will catch this\nat "), "{failure}");
 }
 

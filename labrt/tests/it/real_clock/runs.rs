@@ -7,7 +7,7 @@ use std::time::{Duration, Instant};
 use super::common::{in_run, spawn, wait};
 use labrt_host::dispatch::{Current, current};
 use labrt_host::oneshot::oneshot;
-use labrt_host::{Failure, FailureKind, Limits, Machine, Outcome, RunConfig, event, run};
+use labrt_host::{Limits, Machine, Outcome, RunConfig, RunError, RunErrorKind, event, run};
 use parking_lot::Mutex;
 
 const FOREVER: Duration = Duration::from_secs(3600);
@@ -16,7 +16,7 @@ fn config() -> RunConfig {
     RunConfig::real_time(1)
 }
 
-fn failure<T: std::fmt::Debug>(outcome: Outcome<T>) -> Failure {
+fn failure<T: std::fmt::Debug>(outcome: Outcome<T>) -> RunError {
     outcome.result.expect_err("the run fails")
 }
 
@@ -46,7 +46,7 @@ fn panic_on_any_thread_fails_the_run_with_a_full_report() {
     });
     assert!(begin.elapsed() < Duration::from_secs(20), "the run stops at once");
     let failure = failure(outcome);
-    assert_eq!(failure.kind, FailureKind::Panic, "{failure}");
+    assert_eq!(failure.kind, RunErrorKind::Panic, "{failure}");
     assert_eq!(failure.thread.as_deref(), Some("handler"), "{failure}");
     assert_eq!(failure.machine.as_deref(), Some("server 3"), "{failure}");
     assert!(failure.message.starts_with("index 4 is beyond the end"), "{failure}");
@@ -73,9 +73,9 @@ fn panic_of_main_fails_the_run() {
 fn panic_on_a_crashed_machine_is_no_failure() {
     in_run(|| {
         let machine = Machine::new("victim");
-        let of_thread = machine.clone();
+        let thread_machine = machine.clone();
         let handle = machine.spawn("late", move || {
-            of_thread.crash(); // this takes away what the thread shared with others
+            thread_machine.crash(); // this takes away what the thread shared with others
             panic!("the apply channel is disconnected");
         });
         assert!(handle.join().is_err(), "it unwound");
@@ -85,7 +85,7 @@ fn panic_on_a_crashed_machine_is_no_failure() {
 #[test]
 fn unwinding_without_a_panic_fails_the_run_too() {
     let failure = failure(run(&config(), || std::panic::resume_unwind(Box::new("odd"))));
-    assert_eq!(failure.kind, FailureKind::Panic, "{failure}");
+    assert_eq!(failure.kind, RunErrorKind::Panic, "{failure}");
     assert!(failure.message.starts_with("odd"), "{failure}");
 }
 
@@ -158,7 +158,7 @@ fn a_thread_that_never_calls_labrt_is_counted_as_leaked() {
 fn wall_limit_ends_the_run() {
     let limits = Limits { wall: Duration::from_millis(50), ..Limits::default() };
     let failure = failure(run(&RunConfig { limits, ..config() }, || labrt_host::sleep(FOREVER)));
-    assert_eq!(failure.kind, FailureKind::WallLimit, "{failure}");
+    assert_eq!(failure.kind, RunErrorKind::WallLimit, "{failure}");
 }
 
 #[test]
@@ -171,7 +171,7 @@ fn thread_limit_ends_the_run() {
             labrt_host::check();
         }
     }));
-    assert_eq!(failure.kind, FailureKind::TooManyThreads, "{failure}");
+    assert_eq!(failure.kind, RunErrorKind::TooManyThreads, "{failure}");
     assert!(failure.message.contains("the limit is 10"), "{failure}");
 }
 
@@ -179,7 +179,7 @@ fn thread_limit_ends_the_run() {
 fn a_thread_that_the_system_refuses_ends_the_run() {
     let limits = Limits { stack_bytes: usize::MAX / 4, ..Limits::default() };
     let failure = failure(run(&RunConfig { limits, ..config() }, || ()));
-    assert_eq!(failure.kind, FailureKind::TooManyThreads, "{failure}");
+    assert_eq!(failure.kind, RunErrorKind::TooManyThreads, "{failure}");
 }
 
 /// A machine with hundreds of runs sometimes refuses threads, until some have ended.
@@ -331,8 +331,8 @@ fn panic_of_a_timer_fails_the_run() {
 fn a_run_that_is_over_is_freed() {
     let run = in_run(|| {
         let machine = Machine::new("server");
-        let of_hook = machine.clone();
-        machine.on_crash(move || assert!(of_hook.is_crashed(), "by the end of the run"));
+        let hook_machine = machine.clone();
+        machine.on_crash(move || assert!(hook_machine.is_crashed(), "by the end of the run"));
         machine.dispatch("sleeper", || labrt_host::sleep(FOREVER));
         event::after(FOREVER, labrt_host::check);
         let Current::Real(thread) = current() else { panic!("it is on a lab thread") };

@@ -3,15 +3,15 @@
 use std::time::{Duration, Instant, SystemTime};
 
 use labrt::thread;
-use labrt_host::{Finding, FindingKind, RunConfig, run};
+use labrt_host::{RunConfig, RuntimeWarning, WarningKind, run};
 
 use crate::children::config;
 use crate::children::place;
 
-fn foreign_calls(findings: &[Finding]) -> Vec<(&str, &str, &str, u64)> {
-    let calls = findings.iter().filter_map(|finding| match &finding.kind {
-        FindingKind::ForeignCall { call, place, .. } => {
-            Some((*call, place.as_str(), finding.thread.as_str(), finding.count))
+fn foreign_calls(warnings: &[RuntimeWarning]) -> Vec<(&str, &str, &str, u64)> {
+    let calls = warnings.iter().filter_map(|warning| match &warning.kind {
+        WarningKind::ForeignCall { call, place, .. } => {
+            Some((*call, place.as_str(), warning.thread.as_str(), warning.count))
         }
         _ => None,
     });
@@ -19,18 +19,18 @@ fn foreign_calls(findings: &[Finding]) -> Vec<(&str, &str, &str, u64)> {
 }
 
 #[test]
-fn the_labs_own_clock_and_sleep_cause_no_finding() {
+fn the_labs_own_clock_and_sleep_cause_no_warning() {
     let outcome = run(&config(1), || {
         let begin = labrt::time::Instant::now();
         thread::sleep(Duration::from_secs(40));
         begin.elapsed()
     });
-    assert_eq!(outcome.findings, [], "the program called no clock of std");
+    assert_eq!(outcome.warnings, [], "the program called no clock of std");
     assert!(Duration::from_secs(40) <= outcome.unwrap(), "the sleep takes its full time");
 }
 
 #[test]
-fn stds_clocks_give_virtual_time_and_each_place_is_a_finding() {
+fn stds_clocks_give_virtual_time_and_each_place_is_a_warning() {
     let outcome = run(&config(2), || {
         let mut places = Vec::new();
         let mut elapsed = Duration::ZERO;
@@ -45,20 +45,20 @@ fn stds_clocks_give_virtual_time_and_each_place_is_a_finding() {
         let day = SystemTime::now();
         (places, elapsed, day.duration_since(SystemTime::UNIX_EPOCH))
     });
-    let findings = outcome.findings.clone();
+    let warnings = outcome.warnings.clone();
     let (places, elapsed, day) = outcome.unwrap();
     assert_eq!(elapsed.as_secs(), 5, "std's clock follows the lab's");
     assert!(day.is_ok_and(|day| day.as_secs() == 1_700_000_015), "the day is always the same");
     assert_eq!(
-        foreign_calls(&findings),
+        foreign_calls(&warnings),
         [
             ("std::time::Instant::now", places[0].as_str(), "main", 3),
             ("std::time::Instant::now", places[1].as_str(), "main", 3),
             ("std::time::SystemTime::now", places[2].as_str(), "main", 1),
         ],
-        "one finding for each place, with a count"
+        "one warning for each place, with a count"
     );
-    let text = findings[0].to_string();
+    let text = warnings[0].to_string();
     assert!(
         text.contains("use labrt::time::Instant::now"),
         "the text names the right call: {text}"
@@ -75,14 +75,14 @@ fn stds_sleep_is_virtual_and_other_threads_run_meanwhile() {
         assert!(ticker.is_finished(), "it ticked while main slept");
         (place, labrt_host::now())
     });
-    let findings = outcome.findings.clone();
+    let warnings = outcome.warnings.clone();
     let (place, now) = outcome.unwrap();
     assert_eq!(now.as_secs(), 60, "the sleep takes virtual time");
     assert!(wall.elapsed() < Duration::from_secs(30), "the sleep takes no wall time");
     assert_eq!(
-        foreign_calls(&findings),
+        foreign_calls(&warnings),
         [("std::thread::sleep", place.as_str(), "main", 1)],
-        "the sleep is a finding"
+        "the sleep is a warning"
     );
 }
 

@@ -6,7 +6,7 @@ use std::time::Duration;
 use labrt::sync::atomic::{AtomicBool, Ordering};
 use labrt::sync::{Arc, Mutex};
 use labrt::thread;
-use labrt_host::{FailureKind, Limits, Policy, RunConfig, run};
+use labrt_host::{Limits, Policy, RunConfig, RunErrorKind, run};
 
 use crate::children::assert_names;
 use crate::children::place;
@@ -44,7 +44,7 @@ fn a_spin_on_a_lock_that_is_never_free_reaches_the_step_limit() {
         drop(guard);
     });
     let failure = outcome.result.expect_err("the run fails");
-    assert_eq!(failure.kind, FailureKind::StepLimit, "{failure}");
+    assert_eq!(failure.kind, RunErrorKind::StepLimit, "{failure}");
     let name = place.rsplit_once('/').map_or(place.as_str(), |(_, name)| name);
     assert_names(&failure, name, &place);
 }
@@ -57,7 +57,7 @@ fn a_spin_on_an_atomic_reaches_the_step_limit() {
         while !flag.load(Ordering::SeqCst) {}
     });
     let failure = outcome.result.expect_err("the run fails");
-    assert_eq!(failure.kind, FailureKind::StepLimit, "{failure}");
+    assert_eq!(failure.kind, RunErrorKind::StepLimit, "{failure}");
     assert_names(&failure, "main", &place);
 }
 
@@ -82,7 +82,7 @@ fn one_thread_more_fails_the_run() {
         thread::sleep(Duration::from_secs(2));
     });
     let failure = outcome.result.expect_err("the run fails");
-    assert_eq!(failure.kind, FailureKind::TooManyThreads, "{failure}");
+    assert_eq!(failure.kind, RunErrorKind::TooManyThreads, "{failure}");
     assert_names(&failure, "main", &place);
 }
 
@@ -102,6 +102,6 @@ fn a_run_beyond_its_wall_limit_fails_at_the_next_step() {
         }
     });
     let failure = outcome.result.expect_err("the run fails");
-    assert_eq!(failure.kind, FailureKind::WallLimit, "{failure}");
+    assert_eq!(failure.kind, RunErrorKind::WallLimit, "{failure}");
     assert_names(&failure, "main", &place);
 }

@@ -14,7 +14,7 @@ fn report() {
         thread::sleep(Duration::from_secs(5));
         begin.elapsed()
     });
-    println!("findings={}", outcome.findings.len());
+    println!("warnings={}", outcome.warnings.len());
     println!(
         "hash={}",
         run(&config(1), || thread::sleep(Duration::from_secs(5))).report.event_hash
@@ -37,7 +37,7 @@ fn switched_off_it_catches_nothing_and_the_engine_does_the_same() {
     let on = String::from_utf8_lossy(&on.stdout);
     let off = String::from_utf8_lossy(&off.stdout);
     for (key, with, without) in
-        [("findings", "2", "0"), ("seconds", "5", "0"), ("joined", "false", "true")]
+        [("warnings", "2", "0"), ("seconds", "5", "0"), ("joined", "false", "true")]
     {
         assert_eq!(printed(&on, key), with, "{key} with the safety net");
         assert_eq!(printed(&off, key), without, "{key} without the safety net");

@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use labrt::thread;
-use labrt_host::{FailureKind, run};
+use labrt_host::{RunErrorKind, run};
 
 use crate::children::place;
 use crate::children::{assert_names, config, in_child, is_child};
@@ -24,7 +24,7 @@ fn stds_spawn_fails_the_run() {
         lab_thread.map(thread::JoinHandle::join).expect("the lab thread starts").ok();
     });
     let failure = outcome.result.expect_err("the run fails");
-    assert_eq!(failure.kind, FailureKind::ForeignThread, "{failure}");
+    assert_eq!(failure.kind, RunErrorKind::ForeignThread, "{failure}");
     assert_names(&failure, "spawner", &place);
 }
 
@@ -37,7 +37,7 @@ fn the_search_for_its_line_is_no_endless_loop() {
         config.limits.stuck = Duration::from_millis(10);
         let outcome = run(&config, || drop(std::thread::spawn(|| ())));
         let failure = outcome.result.expect_err("the run fails");
-        assert_eq!(failure.kind, FailureKind::ForeignThread, "{failure}");
+        assert_eq!(failure.kind, RunErrorKind::ForeignThread, "{failure}");
         return;
     }
     let child = in_child(NAME, &[]);

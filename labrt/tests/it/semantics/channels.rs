@@ -62,8 +62,8 @@ both_clocks! {
             for thread in receivers {
                 let received = thread.join().expect("a receiver returns when all senders are gone");
                 for number in 0..3 {
-                    let of_one: Vec<_> = received.iter().filter(|value| *value / 100 == number).collect();
-                    assert!(of_one.is_sorted(), "each receiver gets one sender's messages in order");
+                    let from_one: Vec<_> = received.iter().filter(|value| *value / 100 == number).collect();
+                    assert!(from_one.is_sorted(), "each receiver gets one sender's messages in order");
                 }
                 all.extend(received);
             }

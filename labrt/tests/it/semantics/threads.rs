@@ -63,9 +63,9 @@ both_clocks! {
 
     fn a_thread_can_start_threads_and_end_before_them() {
         let (sender, receiver) = unbounded();
-        let (to_child, of_child) = unbounded();
+        let (to_child, from_child) = unbounded();
         let parent = thread::spawn(move || {
-            drop(thread::spawn(move || sender.send(of_child.recv().expect("a number"))));
+            drop(thread::spawn(move || sender.send(from_child.recv().expect("a number"))));
         });
         parent.join().expect("the parent returns");
         assert_eq!(receiver.try_recv(), Err(TryRecvError::Empty), "the child still waits");

@@ -53,7 +53,7 @@ fn no_raft_makes_the_classic_tests_panic() {
 }
 
 #[test]
-fn no_raft_makes_the_aimed_and_random_tests_panic() {
+fn no_raft_makes_the_targeted_and_random_tests_panic() {
     assert_no_panic(&["2X", "2R", "5A", "5R"], submission::<WildRaft>(), 4);
 }
 

@@ -90,15 +90,15 @@ fn a_violation_on_an_easy_key_is_found_while_a_hard_one_waits() {
     assert_eq!(evidence.key, "simple", "the evidence names the easy key");
     assert!(steps <= 2_000, "in the first round: {steps}");
 
-    let of_key = |key: &str| -> Vec<Operation> {
+    let on_key = |key: &str| -> Vec<Operation> {
         let operations = history.iter();
-        let of_key = operations.filter(|Operation { input, .. }| {
+        let on_key = operations.filter(|Operation { input, .. }| {
             input.key == key && !matches!(input.action, Action::Append(_))
         });
-        of_key.cloned().collect()
+        on_key.cloned().collect()
     };
     let few = Budget { steps: 100_000, ..Budget::default() };
-    let verdict = check(&of_key("hard"), few).0;
+    let verdict = check(&on_key("hard"), few).0;
     assert!(
         matches!(verdict, Conclusion::GaveUp(_)),
         "the check of the hard key alone gives up: {verdict:?}"

@@ -79,9 +79,9 @@ fn the_checker_agrees_with_brute_force() {
 fn explains(evidence: &Evidence, operations: &[Operation]) -> Result<(), TestCaseError> {
     let end = evidence.operations[evidence.blocked].to.expect("the blocked operation returned");
     let end = Duration::from_micros(end);
-    let of_key = |operation: &&Operation| operation.input.key == evidence.key;
+    let on_key = |operation: &&Operation| operation.input.key == evidence.key;
     let known: Vec<_> =
-        operations.iter().filter(of_key).filter(|operation| operation.call <= end).collect();
+        operations.iter().filter(on_key).filter(|operation| operation.call <= end).collect();
     prop_assert_eq!(known.len(), evidence.operations.len());
 
     // An operation that returned after `end` counts as one that never returned.

@@ -69,8 +69,8 @@ fn a_conflict_is_reported_with_its_term_and_first_index() {
         assert_eq!(conflict(append(4, 4, &[5])), too_short(1), "B1: the log is empty");
         assert_eq!(conflict(append(0, 0, &[4, 5, 5, 5])), None, "an empty log agrees");
         assert_eq!(conflict(append(9, 9, &[])), too_short(5), "B1");
-        let of_term = Some(Conflict::Term { term: 5, first_index: 2 });
-        assert_eq!(conflict(append(4, 6, &[])), of_term, "B2: also for a heartbeat");
+        let term_conflict = Some(Conflict::Term { term: 5, first_index: 2 });
+        assert_eq!(conflict(append(4, 6, &[])), term_conflict, "B2: also for a heartbeat");
     });
 }
 

@@ -38,7 +38,7 @@ fn passes(scenario: fn(&Lab)) {
 fn passes_without_cluster(body: fn()) {
     for seed in 0..SEEDS {
         let outcome = labrt_host::run(&strict(seed), body);
-        assert!(outcome.findings.is_empty(), "seed {seed}: {:?}", outcome.findings);
+        assert!(outcome.warnings.is_empty(), "seed {seed}: {:?}", outcome.warnings);
         if let Err(failure) = outcome.result {
             panic!("seed {seed}: {failure}");
         }

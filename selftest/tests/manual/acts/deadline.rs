@@ -40,18 +40,18 @@ fn grade_and_send_reports(act: &Act, course: &Shell) {
     course.has("results-2A/class.html");
 
     course.run(&*act.script(GUIDE, "mkdir -p reports")).succeeds();
-    let of_ann = course.run(format!("unzip -l reports/{ANN}.zip")).succeeds();
-    of_ann.says("/report.html").says("/pictures/").does_not_say(BOB);
+    let ann_files = course.run(format!("unzip -l reports/{ANN}.zip")).succeeds();
+    ann_files.says("/report.html").says("/pictures/").does_not_say(BOB);
     course.has(&format!("reports/{BOB}.zip"));
 }
 
 fn answer_a_dispute(act: &Act, course: &Shell) {
-    let of_results = format!("results-2A/{ANN}");
+    let ann_results = format!("results-2A/{ANN}");
     let shortest = act.quote(GUIDE, "./grade.sh replay results-2A/ann");
-    let output = course.run(&*shortest.with("results-2A/ann", &of_results));
+    let output = course.run(&*shortest.with("results-2A/ann", &ann_results));
     output.exits_with(1).says("\nsame    as expected");
     let named = act.quote(GUIDE, "./grade.sh replay results-2A/ann 2A");
-    course.run(&*named.with("results-2A/ann", &of_results)).exits_with(1).says("re_election FAIL");
+    course.run(&*named.with("results-2A/ann", &ann_results)).exits_with(1).says("re_election FAIL");
 
     course.run("zip -qr ann-fixed.zip raft/src").succeeds();
     let fixed = act.quote(GUIDE, "./grade.sh replay ann-fixed.zip");

@@ -63,9 +63,9 @@ fn run_tests(act: &Act, lab: &Shell) {
 
 fn read_the_log(act: &Act, lab: &Shell) {
     let line = "has read its state";
-    let of_failure = act.quote(FAILURES, "RUST_LOG=debug");
-    lab.run(&*of_failure).succeeds_cleanly().does_not_say(line);
-    lab.run(format!("MY_BUG=1 {}", &*of_failure)).exits_with(101).says(line);
+    let log_command = act.quote(FAILURES, "RUST_LOG=debug");
+    lab.run(&*log_command).succeeds_cleanly().does_not_say(line);
+    lab.run(format!("MY_BUG=1 {}", &*log_command)).exits_with(101).says(line);
     lab.run(&*act.quote(FAILURES, "RUST_LOG=raft::election")).succeeds_cleanly().says(line);
     let trace = act.quote(FAILURES, "RUST_LOG=info");
     lab.run(&*trace).succeeds_cleanly().says(line);

@@ -85,8 +85,8 @@ impl Term {
         course::share_build(&self.ann);
 
         // Another course begins with Raft.
-        let of_raft = self.act.quote(INSTRUCTOR, "./grade.sh handout ../lab-2026 2A");
-        self.course.run(&*of_raft.with("lab-2026", "lab-raft")).succeeds_cleanly();
+        let raft_hand_out = self.act.quote(INSTRUCTOR, "./grade.sh handout ../lab-2026 2A");
+        self.course.run(&*raft_hand_out.with("lab-2026", "lab-raft")).succeeds_cleanly();
         assert_eq!(self.course.read("../lab-raft/.stage"), "2A\n");
     }
 
@@ -117,7 +117,7 @@ impl Term {
             "2A" => self.fail_as_unwritten("docs/student-guide.md", deadline),
             "4B" => {
                 let script = self.act.script("docs/lab4.md", "cargo test --test battery -- 4R");
-                self.ann.run(&*script).succeeds_cleanly().has_run(of_controller());
+                self.ann.run(&*script).succeeds_cleanly().has_run(controller_tests());
                 self.ann.run("tar czf ../controller.tar.gz raft/src shardctrler/src").succeeds();
             }
             _ => {}
@@ -134,8 +134,8 @@ impl Term {
     /// so far.
     fn test_at_home(&self, due: &str, out: &str) {
         let Term { act, ann, .. } = self;
-        let of_part = act.quote("handout/README.md", "cargo test").with("{part}", name(due));
-        ann.run(&*of_part).succeeds_cleanly().has_run(tests_of(name(due)));
+        let part_command = act.quote("handout/README.md", "cargo test").with("{part}", name(due));
+        ann.run(&*part_command).succeeds_cleanly().has_run(tests_of(name(due)));
         let example = out.contains("2A").then_some("my::leader_comes_back");
         let all = act.quote("README.md", "cargo test");
         ann.run(&*all).succeeds_cleanly().has_run(tests_of(out).into_iter().chain(example));
@@ -211,13 +211,13 @@ impl Term {
         let all = act.quote(INSTRUCTOR, "./grade.sh merge results-2A results-2B results-2C");
         course.run(&*all.with("results-2A results-2B results-2C", &folders)).exits_with(1);
         assert_eq!(class::score(course, "term", ANN, "total"), points_of(all_parts).to_string());
-        let of_bob = points_of_tests(&of_controller());
-        assert_eq!(class::score(course, "term", BOB, "total"), of_bob.to_string());
+        let bob_points = points_of_tests(&controller_tests());
+        assert_eq!(class::score(course, "term", BOB, "total"), bob_points.to_string());
     }
 }
 
 /// The tests of 4X and 4R that need no sharded service.
-fn of_controller() -> Vec<&'static str> {
+fn controller_tests() -> Vec<&'static str> {
     let tests =
         TESTS.iter().filter(|it| it.part != "4A" && it.crates == [StudentCrate::ShardCtrler]);
     tests.map(|test| test.name).collect()

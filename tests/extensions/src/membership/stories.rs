@@ -55,7 +55,7 @@ pub(crate) fn add_absent_spare(
     let leader = settled.tenure.leader;
     let target = settled.with(spare);
     let mut majority = [vec![leader], settled.followers()].concat();
-    let down = majority.split_off(Quorum::of(majority.len()).size());
+    let down = majority.split_off(Quorum::new(majority.len()).size());
     Cuts::split(cluster, &[spare]);
     // A design may keep its non-voters up to date. After this restart, the next leader has never
     // heard from `spare`.

@@ -39,7 +39,7 @@ impl Settled {
     pub(crate) fn bare_majority(&self, random: &mut Random) -> Vec<usize> {
         let mut majority = Vec::from_iter(self.voters.clone());
         majority.shuffle(random);
-        majority.truncate(Quorum::of(majority.len()).size());
+        majority.truncate(Quorum::new(majority.len()).size());
         majority
     }
 
@@ -128,7 +128,8 @@ impl<'a> Operator<'a> {
         let cluster = self.cluster;
         if self.look_due <= now() {
             self.look_due = now() + COMMAND_GAP;
-            self.leaders = self.side.iter().filter_map(|it| Tenure::of(cluster, *it)).collect();
+            self.leaders =
+                self.side.iter().filter_map(|it| Tenure::observe(cluster, *it)).collect();
             self.leaders.sort_by_key(|tenure| tenure.term);
         }
         if let Some(target) = &self.target {

@@ -1,6 +1,6 @@
 //! Part 5R: transfers and reads under all faults and extreme parameters.
 
-use lab_harness::random::wide::{Boundary, RaftSubject, Trial, has_budget, has_large_requests};
+use lab_harness::random::wide::{Boundary, RaftSubject, TrialKind, has_budget, has_large_requests};
 use lab_harness::random::{millis_up_to, pick};
 use lab_harness::rules::Occasion;
 use rand::RngExt;
@@ -17,7 +17,7 @@ pub(crate) fn transfers_and_reads(lab: &Lab) {
     if overlaps::is_drawn(OVERLAP_ODDS) {
         return overlap_calls(lab);
     }
-    let trial = Trial::draw(lab);
+    let trial = TrialKind::draw(lab);
     let mut world = RaftSubject::draw(lab, trial);
     lab.network().set_long_delays(false);
     check_reads_finish(world.cluster(), world.patience());
@@ -55,7 +55,7 @@ pub(crate) fn transfers_and_reads(lab: &Lab) {
 fn overlap_calls(lab: &Lab) {
     let mut seeds = generator(lab);
     overlaps::limit_parameters(lab);
-    let world = RaftSubject::draw(lab, Trial::Scenes);
+    let world = RaftSubject::draw(lab, TrialKind::Schedules);
     lab.lift_time_limits();
     lab.network().set_long_delays(false);
     check_reads_finish(world.cluster(), world.patience());

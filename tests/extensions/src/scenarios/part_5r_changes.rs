@@ -207,17 +207,18 @@ fn interrupt_changes(cluster: &Cluster, seeds: &mut Random) {
 fn storm(world: &mut RaftSubject, random: &mut Random) {
     const TARGETS_MAX: usize = 8;
     let cluster = world.cluster().clone();
-    let [mut of_targets, of_transfers] = [(); 2].map(|()| Random::seed_from_u64(random.random()));
-    let _transfers = random.random_bool(0.4).then(|| start_transfers(&cluster, of_transfers));
+    let [mut target_random, transfer_random] =
+        [(); 2].map(|()| Random::seed_from_u64(random.random()));
+    let _transfers = random.random_bool(0.4).then(|| start_transfers(&cluster, transfer_random));
     let stop = Flag::default();
     let stopped = stop.clone();
     let targets = thread::spawn(move || {
         for _ in (0..TARGETS_MAX).take_while(|_| !stopped.is_set()) {
-            let target = draw_target(&cluster, &mut of_targets);
+            let target = draw_target(&cluster, &mut target_random);
             cluster
                 .describe_phase(&format!("each leader gets the target configuration {target:?}"));
             let mut operator = Operator::new(&cluster, &cluster.everyone(), Some(&target));
-            operator.work_until(millis_up_to(&mut of_targets, 2000), |_| stopped.is_set());
+            operator.work_until(millis_up_to(&mut target_random, 2000), |_| stopped.is_set());
             cluster.wait_for_occasion(Occasion::NewLeader, None, SECOND / 2);
         }
     });

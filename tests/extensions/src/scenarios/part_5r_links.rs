@@ -2,7 +2,9 @@
 
 use lab_harness::cluster::Flag;
 use lab_harness::messages::Kind;
-use lab_harness::random::wide::{RaftSubject, Trial, has_budget, repeat_old_requests, round_trip};
+use lab_harness::random::wide::{
+    RaftSubject, TrialKind, has_budget, repeat_old_requests, round_trip,
+};
 use lab_harness::random::{millis_up_to, pick};
 use lab_harness::rules::servers;
 use labrt_host::{Clock, clock};
@@ -19,7 +21,7 @@ const ORDINARY_ROUND_TRIP_MAX: Duration = Duration::from_millis(50);
 /// Goal: a majority whose links work commits, whatever the other links do. A leader in that majority
 /// stays, and old messages do not disturb it.
 pub(crate) fn links(lab: &Lab) {
-    let mut world = RaftSubject::draw(lab, Trial::Episodes);
+    let mut world = RaftSubject::draw(lab, TrialKind::Phases);
     let cluster = &world.cluster().clone();
     lab.lift_time_limits();
     lab.network().set_long_delays(false);

@@ -83,7 +83,8 @@ fn work_on_both_sides(cluster: &Cluster, side: &[usize], time: Duration, random:
 /// Ends each leadership by a restart, or by cutting all links. Only the second way keeps the
 /// leader's volatile state.
 fn end_leaderships(cluster: &Cluster, random: &mut Random) {
-    let leaders = || Vec::from_iter(cluster.all().filter(|it| Tenure::of(cluster, *it).is_some()));
+    let leaders =
+        || Vec::from_iter(cluster.all().filter(|it| Tenure::observe(cluster, *it).is_some()));
     if random.random_bool(0.5) {
         cluster.describe_phase("no link works");
         for from in cluster.all() {

@@ -139,10 +139,10 @@ fn a_risk_among_real_servers_comes_before_one_against_scripted_peers() {
         let failure = Failure::new(name, Outcome::Fail, "").with_kind(breach.kind());
         (test, 1, Failure { minor, is_safety: true, ..failure })
     };
-    let first = |of_vouched, of_storm| {
+    let first = |vouched_case, storm_case| {
         let runs = [
-            risk("2X::vouched", Breach::APPLIED_UNVERIFIED, of_vouched),
-            risk("2X::storm", Breach::TWO_VOTES, of_storm),
+            risk("2X::vouched", Breach::APPLIED_UNVERIFIED, vouched_case),
+            risk("2X::storm", Breach::TWO_VOTES, storm_case),
         ];
         decisions(&runs).1[0].1[0].clone()
     };

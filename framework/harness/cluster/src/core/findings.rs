@@ -48,7 +48,7 @@ pub struct Findings {
     /// Whether a server has restarted without state that it should have saved.
     pub has_lost_state: bool,
     /// The latent violations that a group has survived many times.
-    pub frequent_hazards: Vec<Breach>,
+    pub frequent_latent: Vec<Breach>,
     /// The evidence that the clients' history is not linearizable.
     pub evidence: Option<Evidence>,
     /// The owners of the shards and their answers, if the service is sharded.

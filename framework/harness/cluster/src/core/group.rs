@@ -97,7 +97,7 @@ pub(crate) struct Slot<S: ?Sized> {
 
 impl<K: GroupKind> Group<K> {
     /// A group whose servers have not started yet.
-    pub(crate) fn of(
+    pub(crate) fn from_members(
         kind: K,
         world: Arc<World>,
         members: Members,
@@ -134,7 +134,7 @@ impl<K: GroupKind> Group<K> {
 
     /// The majority of all its servers. If the voters can change, use [`has_quorum`](Self::has_quorum).
     pub fn quorum(&self) -> Quorum {
-        Quorum::of(self.len())
+        Quorum::new(self.len())
     }
 
     /// The numbers of its servers.
@@ -237,7 +237,7 @@ impl<K: GroupKind> Group<K> {
     /// Calls `state` of `server`; `None` if the server is down.
     pub fn state(&self, server: usize) -> Option<State> {
         let incarnation = self.incarnation(server)?;
-        let asked = self.checkers().ask(server);
+        let asked = self.checkers().incarnation_and_term(server);
         let state = incarnation.ask("state", K::state)?;
         self.check_term_possible(server, state.term);
         if self.is_serving(server) {

@@ -223,7 +223,7 @@ impl Lab {
         }
         let offset = earlier.iter().map(|group| group.server_count()).sum();
         let members = Members { group, label, names, offset, has_raft: K::HAS_RAFT };
-        let made = Group::of(kind, self.world.clone(), members, snapshots);
+        let made = Group::from_members(kind, self.world.clone(), members, snapshots);
         self.groups.lock().push(Arc::new(made.clone()));
         made
     }

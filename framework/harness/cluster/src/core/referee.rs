@@ -70,7 +70,11 @@ impl Referee {
     /// Classifies the `violation` of a follower that has not applied an entry. In a trial that
     /// tries the next command, `catches_up` submits one, and returns whether the follower then
     /// applies the entry. If it does, the violation is marked as mere lag.
-    pub(crate) fn of_lag(&self, violation: Violation, catches_up: impl Fn() -> bool) -> Violation {
+    pub(crate) fn classify_lag(
+        &self,
+        violation: Violation,
+        catches_up: impl Fn() -> bool,
+    ) -> Violation {
         self.with_findings(|findings| findings.may_be_lag = true);
         if self.on_minor == OnMinor::TryNextCommand && catches_up() {
             violation.while_idle()
@@ -250,7 +254,7 @@ impl Referee {
         // Take the checkers out to break a reference cycle: they refer to the referee.
         for (_, checkers) in std::mem::take(&mut *self.checkers.lock()) {
             findings.has_lost_state |= checkers.has_lost_state();
-            findings.frequent_hazards.extend(checkers.frequent_hazard());
+            findings.frequent_latent.extend(checkers.frequent_latent());
             checkers.look_up(|known| {
                 findings.remarks.extend(known.coverage.gaps());
                 findings.has_snapshots |= known.has_snapshots();

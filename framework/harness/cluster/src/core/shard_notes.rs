@@ -128,9 +128,9 @@ impl Entries {
             return self.operations.iter().find(|it| it.returned.is_none());
         };
         let blocked = evidence.operations.get(evidence.blocked)?;
-        let of_client = self.operations.iter().filter(|it| it.client == blocked.client);
-        let of_key = of_client.filter(|it| it.input.key == evidence.key);
-        of_key.min_by_key(|it| it.called.abs_diff(blocked.from))
+        let by_client = self.operations.iter().filter(|it| it.client == blocked.client);
+        let on_key = by_client.filter(|it| it.input.key == evidence.key);
+        on_key.min_by_key(|it| it.called.abs_diff(blocked.from))
     }
 
     /// The moments at which a new group began to answer for a shard.

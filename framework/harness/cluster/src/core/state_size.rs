@@ -36,7 +36,7 @@ impl StateSize {
     }
 
     /// Measures the saved state of `server`. The size is 0 if the server is down.
-    pub fn of<K: GroupKind>(group: &Group<K>, server: usize, measure: Measure) -> Self {
+    pub fn measure<K: GroupKind>(group: &Group<K>, server: usize, measure: Measure) -> Self {
         group.incarnation(server).map(|it| measure(&it.persister)).unwrap_or_default()
     }
 }

@@ -58,9 +58,9 @@ impl World {
         let parties = directory.clone();
         let groups = checkers.clone();
         let observer = referee.observer.clone();
-        let of_faults = referee.clone();
+        let fault_referee = referee.clone();
         network.tap(move |event| {
-            of_faults.see_stage(event.stage);
+            fault_referee.see_stage(event.stage);
             let transit = Transit::new(event, &parties);
             // The observer comes first, so that it also sees the message that breaks a rule.
             if let Some(observer) = &observer {
@@ -267,8 +267,8 @@ impl World {
         draw(&mut self.random.lock())
     }
 
-    /// True with a probability of `of_1000` in a thousand.
-    pub fn chance(&self, of_1000: u32) -> bool {
-        self.random(0..1000) < of_1000
+    /// True with a probability of `per_mille` in a thousand.
+    pub fn chance(&self, per_mille: u32) -> bool {
+        self.random(0..1000) < per_mille
     }
 }

@@ -76,7 +76,7 @@ impl Admin {
     pub fn query(&mut self, number: Option<u64>) -> Config {
         let called = self.cluster.shared.kind.history.lock().next_moment();
         let config = self.request(ClientRequest::Query(number), move |clerk| clerk.query(number));
-        self.tell_answer(&format!("got configuration {}", config.number));
+        self.record_answer(&format!("got configuration {}", config.number));
         let history = &self.cluster.shared.kind.history;
         let check = history.lock().end_query(called, number, &config, now());
         let answer = Act::Answer { client: self.number, until: now() };
@@ -114,7 +114,7 @@ impl Admin {
             Change::Leave(groups) => clerk.leave(&groups),
             Change::Move { shard, group } => clerk.move_shard(shard, group),
         });
-        self.tell_answer("done");
+        self.record_answer("done");
         let answer = Act::Answer { client: self.number, until: now() };
         self.cluster.shared.kind.history.lock().end_change(place, answer);
     }
@@ -129,12 +129,12 @@ impl Admin {
         // Keep one sender here, so that the channel stays open. If the clerk panics, this thread
         // then waits until the run ends.
         let (sender, done) = bounded(1);
-        let of_clerk = sender.clone();
+        let clerk_sender = sender.clone();
         let called = now();
         self.cluster.referee.attempts.lock().begin(self.number, self.machine.id(), called);
         self.machine.dispatch("operation", move || {
             let answer = call(&mut *clerk);
-            let _ = of_clerk.send((clerk, answer));
+            let _ = clerk_sender.send((clerk, answer));
         });
         let Ok((clerk, answer)) = done.recv_timeout(self.limit) else {
             let hangs = Violation::new(
@@ -153,7 +153,7 @@ impl Admin {
         answer
     }
 
-    fn tell_answer(&self, text: &str) {
+    fn record_answer(&self, text: &str) {
         self.cluster.referee().emit(|| Event::Returns(self.number, text.to_owned()));
     }
 }

@@ -248,7 +248,7 @@ impl Cluster {
                     && self.wait_until(ATTEMPT_LIMIT, 20, is_applied)
             };
             let violation = Violation::new(breach, expected, seen).within(WAIT_LIMIT);
-            self.fail_with(self.referee().of_lag(violation, catches_up));
+            self.fail_with(self.referee().classify_lag(violation, catches_up));
         }
         if is_applied() { self.committed(index).command } else { None }
     }

@@ -17,7 +17,7 @@ impl Cluster {
         let bytes = command.to_vec();
         let incarnation = self.incarnation(server)?;
         self.checkers().judge(server, |known| known.starting(server, command));
-        let asked = self.checkers().ask(server);
+        let asked = self.checkers().incarnation_and_term(server);
         let proposals = &self.shared.kind.proposals;
         proposals.lock().begin(command);
         let answer = incarnation.ask("start", move |raft| raft.start(bytes))?;

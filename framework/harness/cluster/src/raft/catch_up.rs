@@ -47,7 +47,7 @@ impl Cluster {
             let made_for = data.and_then(|data| self.applied().index_of(data));
             made_for.is_some()
                 && made_for == request.number(Field::LastIncludedIndex)
-                && Fields::of(&request.bytes).has_extras_of(&Fields::of(&sent[0].bytes))
+                && Fields::parse(&request.bytes).has_extras_of(&Fields::parse(&sent[0].bytes))
         };
         (index, sent.iter().all(is_plain_copy))
     }

@@ -37,7 +37,7 @@ pub struct RecordedMessage {
 
 impl RecordedMessage {
     pub(crate) fn fields(&self) -> Fields<'_> {
-        Fields::of(&self.bytes).numbered(self.numbering)
+        Fields::parse(&self.bytes).numbered(self.numbering)
     }
 
     /// The value of this field.

@@ -129,7 +129,9 @@ impl ScriptedPeers {
         let seen =
             format!("it has applied up to index {applied} after {}", seconds(DELIVERY_LIMIT));
         let violation = Violation::new(breach, expected, seen).within(DELIVERY_LIMIT);
-        self.fail_with(self.referee().of_lag(violation, || self.applies_with_next_command(index)))
+        self.fail_with(
+            self.referee().classify_lag(violation, || self.applies_with_next_command(index)),
+        )
     }
 
     /// Whether the subject applies `index` when a new leader commits the next entry.

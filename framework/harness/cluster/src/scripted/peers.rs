@@ -20,9 +20,9 @@ use parking_lot::Mutex;
 
 use super::reelection::Reelection;
 use super::samples::{PlayedEntry, Samples};
-use crate::raft::aim::drop_all;
 use crate::raft::calls::command;
 use crate::raft::cluster::Cluster;
+use crate::raft::targeting::drop_all;
 use crate::raft::wiretap::{RecordedMessage, Wiretap};
 
 pub(super) const END: &str = "scripted peers";
@@ -98,19 +98,19 @@ impl ScriptedPeers {
         if wiretap.requests(brings_entry).is_empty() {
             index = cluster.agree(cluster.len());
         }
-        let mut samples = Samples::of(&cluster, &wiretap, subject);
+        let mut samples = Samples::collect(&cluster, &wiretap, subject);
         if samples.is_none() {
             // A request about an empty log may lack some fields, so the cluster elects again.
             cluster.make_leader(cluster.after(subject, 1));
             cluster.restart(cluster.after(subject, 1));
             cluster.make_leader(cluster.after(subject, 1));
             index = cluster.agree(cluster.len());
-            samples = Samples::of(&cluster, &wiretap, subject);
+            samples = Samples::collect(&cluster, &wiretap, subject);
         }
         if samples.as_ref().is_some_and(|samples| !samples.entry_extras().is_empty()) {
             // Two commands in a row show which additional fields of an entry are counters.
             index = cluster.agree_times(2, cluster.len());
-            samples = Samples::of(&cluster, &wiretap, subject);
+            samples = Samples::collect(&cluster, &wiretap, subject);
         }
         let Some(samples) = samples else {
             cluster.fail(

@@ -26,11 +26,11 @@ impl Reelection {
         self.term_offset += TERMS_PER_RESTART;
     }
 
-    pub(super) fn term_in_message(self, of_script: u64) -> u64 {
-        of_script + self.term_offset
+    pub(super) fn term_in_message(self, script_term: u64) -> u64 {
+        script_term + self.term_offset
     }
 
-    pub(super) fn term_in_script(self, of_message: u64) -> u64 {
-        of_message.saturating_sub(self.term_offset)
+    pub(super) fn term_in_script(self, message_term: u64) -> u64 {
+        message_term.saturating_sub(self.term_offset)
     }
 }

@@ -198,7 +198,7 @@ impl ScriptedPeers {
         };
         let (Some(told_term), Some(yes)) = (reply.term, yes) else {
             if let Some(text) = unreadable_value(bytes) {
-                self.fail_with(Violation::of_unreadable_value(&text));
+                self.fail_with(Violation::unreadable_value(&text));
             }
             self.fail(
                 Breach::UNREADABLE_MESSAGE,

@@ -33,7 +33,7 @@ pub(crate) struct Samples {
 impl Samples {
     /// Picks the samples from `wiretap`. `None` if the submission has sent no vote request or no
     /// entry that can be copied.
-    pub(crate) fn of(cluster: &Cluster, wiretap: &Wiretap, subject: usize) -> Option<Self> {
+    pub(crate) fn collect(cluster: &Cluster, wiretap: &Wiretap, subject: usize) -> Option<Self> {
         let all = wiretap.requests(|request| request.from.is_some());
         let numbering = cluster.directory.numbering();
         let mut zeros = Zeros::numbered(numbering);
@@ -41,7 +41,9 @@ impl Samples {
         // Classify the requests again: only once there is a leader is it clear which earlier
         // requests were pre-votes.
         let pre_votes = cluster.directory.pre_votes(cluster.id());
-        let kind = |it: &RecordedMessage| Kind::of(&pre_votes.read(it.method.method, &it.fields()));
+        let kind = |it: &RecordedMessage| {
+            Kind::from_request(&pre_votes.read(it.method.method, &it.fields()))
+        };
         let best = |wanted: Kind| {
             let fits = |it: &&RecordedMessage| {
                 let has_entry = wanted != Kind::AppendEntries || sample_entry(&it.bytes).is_some();

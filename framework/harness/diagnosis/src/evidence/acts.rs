@@ -21,7 +21,7 @@ pub(super) const RECENTLY: Duration = Duration::from_secs(1);
 impl<'a> FailedRun<'a> {
     pub(super) fn explain_act(&mut self, server: Party, act: Act, violation: &Violation) {
         if [N1, N2, N3].iter().any(|rule| rule.is_among(violation.breach.rules)) {
-            self.tell_split_save(server);
+            self.add_split_save(server);
         }
         let action = self.action_of(server, act);
         let context = action.and_then(|action| action.context);
@@ -35,10 +35,10 @@ impl<'a> FailedRun<'a> {
             _ => None,
         };
         if let Some(earlier) = earlier.filter(|earlier| Some(*earlier) != trigger) {
-            self.tell_trigger(server, earlier);
+            self.add_trigger(server, earlier);
         }
         let last = self.relevant_write(server, action, trigger, violation.breach);
-        self.note_restart(last);
+        self.choose_restart_hint(last);
         // The saves before the restart have kept the snapshot, so `make` has not read it.
         if let Some(restart) = last.restart
             && action.is_some_and(|it| self.trace.has_erased_snapshot(micros(it.at)))
@@ -48,17 +48,17 @@ impl<'a> FailedRun<'a> {
         }
         let is_write_suspect = last.is_lost() || !is_wrong_decision(violation.breach);
         let suspect = if is_write_suspect { last.write } else { None };
-        self.tell_write_and_restart(last);
+        self.add_write_and_restart(last);
         // Any request can wake the applier, so its trigger explains less than the snapshot's write.
         let is_applier = action.is_some_and(|it| matches!(it.kind, ActionKind::Delivers(_)));
         let is_snapshot_suspect = suspect.is_some_and(|it| it.is_of_snapshot());
         let trigger = if is_applier && is_snapshot_suspect { None } else { trigger };
         if let Some(ServerAction { kind: ActionKind::Tells(_), at, .. }) = action {
-            self.tell_call_of_test(server, *at);
+            self.add_call_of_test(server, *at);
         }
-        self.tell_step(server, trigger, action);
+        self.add_step(server, trigger, action);
         if let Some(write) = suspect {
-            self.tell_step(server, write.trigger, Some(write.action));
+            self.add_step(server, write.trigger, Some(write.action));
         }
         if suspect.is_some_and(|it| it.request.is_some() && it.is_of_snapshot())
             || violation.breach == Breach::VOTE_WITH_WRONG_LOG && self.has_only_appended(server)
@@ -66,7 +66,7 @@ impl<'a> FailedRun<'a> {
             self.evidence.obeyed.push(A2);
         }
         if let Some(action) = action {
-            self.note_new_snapshot(trigger, action);
+            self.rule_out_old_snapshot(trigger, action);
         }
         match (violation.breach, term, act) {
             (Breach::TWO_LEADERS, Some(term), _) => self.explain_second_leader(server, term),
@@ -79,14 +79,14 @@ impl<'a> FailedRun<'a> {
                     self.clue(&[P1], Strength::Sign, &reason);
                 }
             }
-            (Breach::DIFFERENT_COMMANDS, ..) => self.tell_first_delivery(action),
-            _ => self.note_deliveries(server, violation),
+            (Breach::DIFFERENT_COMMANDS, ..) => self.add_first_delivery(action),
+            _ => self.add_delivery_clues(server, violation),
         }
         let saved = last.write.and_then(|it| it.trigger);
         let triggers = earlier.into_iter().chain(saved).chain(trigger);
         let handlers = triggers.filter_map(|trigger| self.receiver_of(trigger));
         let threads: Vec<u64> = handlers.chain(context.map(|context| context.thread)).collect();
-        self.note_gaps(server, self.at, &threads);
+        self.add_race(server, self.at, &threads);
     }
 
     fn trigger(&self, server: Party, action: Option<&ServerAction>) -> Option<Trigger> {
@@ -109,17 +109,17 @@ impl<'a> FailedRun<'a> {
 
     /// Adds an action and its trigger to the trail. The focus goes to the line that handled the
     /// trigger, because that code made the decision, and other threads only carry it out.
-    pub(super) fn tell_step(
+    pub(super) fn add_step(
         &mut self,
         server: Party,
         trigger: Option<Trigger>,
         action: Option<&ServerAction>,
     ) {
-        trigger.into_iter().for_each(|it| self.tell_trigger(server, it));
+        trigger.into_iter().for_each(|it| self.add_trigger(server, it));
         let Some(action) = action else { return };
-        self.tell_action(action);
+        self.add_action(action);
         let Some(trigger) = trigger else { return };
-        self.note_signs(trigger, action);
+        self.add_trigger_clues(trigger, action);
         // A save of that handler shows which of its helpers has changed the state.
         let saves =
             self.actions(server).filter(|it| it.kind == ActionKind::Saves(SaveChange::RaftState));
@@ -140,16 +140,16 @@ impl<'a> FailedRun<'a> {
 
     /// Adds the step in which the same index was first applied. If two servers apply different
     /// commands, either one can be wrong, unless the first had the acknowledgements of a majority.
-    fn tell_first_delivery(&mut self, second: Option<&ServerAction>) {
+    fn add_first_delivery(&mut self, second: Option<&ServerAction>) {
         let Some(second) = second else { return };
         let is_same =
             |it: &&ServerAction| it.kind == second.kind && it.by.group() == second.by.group();
         let Some(first) = self.trace.actions.iter().find(is_same) else { return };
         if self.has_majority(first) {
             // Without its context, the action has no line, so the report quotes the second step.
-            self.tell_action(&ServerAction { context: None, ..*first });
+            self.add_action(&ServerAction { context: None, ..*first });
         } else {
-            self.tell_step(first.by, self.trigger(first.by, Some(first)), Some(first));
+            self.add_step(first.by, self.trigger(first.by, Some(first)), Some(first));
         }
     }
 
@@ -173,14 +173,14 @@ impl<'a> FailedRun<'a> {
 
     /// Adds the test's last call to `server` up to `until`. A server claims to lead through
     /// `state`, or through a `start` that accepts a command.
-    fn tell_call_of_test(&mut self, server: Party, until: Duration) {
+    fn add_call_of_test(&mut self, server: Party, until: Duration) {
         let is_it = |(number, thread): &(&u64, &Thread)| {
             thread.trigger == Trigger::Test(**number)
                 && thread.machine.and_then(|it| self.trace.party_on(it)) == Some(server)
                 && thread.first_lock.is_some_and(|at| at <= until)
         };
         if let Some((number, _)) = self.trace.threads.all.iter().rfind(is_it) {
-            self.tell_trigger(server, Trigger::Test(*number));
+            self.add_trigger(server, Trigger::Test(*number));
         }
     }
 
@@ -207,7 +207,7 @@ impl<'a> FailedRun<'a> {
         else {
             return;
         };
-        self.tell_trigger(call.from, Trigger::Reply(place));
+        self.add_trigger(call.from, Trigger::Reply(place));
     }
 
     pub(super) fn explain_panic(&mut self) {
@@ -222,24 +222,24 @@ impl<'a> FailedRun<'a> {
         let [report] = running[..] else { return };
         let Some(thread) = self.trace.threads.all.get(&report.number) else { return };
         let Some(party) = thread.machine.and_then(|it| self.trace.party_on(it)) else { return };
-        if party.client().is_some_and(|client| self.tell_store_operations(client)) {
+        if party.client().is_some_and(|client| self.add_store_operations(client)) {
             return;
         }
-        self.tell_split_save(party);
+        self.add_split_save(party);
         // A snapshot or a restart moves the indexes of a log, which is the usual way to a panic.
-        let mut last = LastWrite::of(last_write::State::Log, self.trace, self.actions(party));
+        let mut last = LastWrite::new(last_write::State::Log, self.trace, self.actions(party));
         last.write.take_if(|it| !it.is_of_snapshot());
         if !lab_record::Failure::is_placeholder(&failure.message) {
-            self.tell_write_and_restart(last);
+            self.add_write_and_restart(last);
         }
         if let Trigger::Timer(..) = thread.trigger
             && let Some(message) = self.last_message(party, self.at)
         {
-            self.tell_trigger(party, message);
+            self.add_trigger(party, message);
         }
-        self.tell_trigger(party, thread.trigger);
+        self.add_trigger(party, thread.trigger);
         if let Some(group) = party.group() {
-            self.note_early_steps(group);
+            self.add_early_steps(group);
         }
     }
 
@@ -338,9 +338,9 @@ impl<'a> FailedRun<'a> {
         let earlier = self
             .actions(server)
             .take_while(|it| !action.is_some_and(|action| std::ptr::eq(*it, action)));
-        let of_other_steps = earlier
+        let from_other_steps = earlier
             .filter(|it| is_applier || trigger.is_none() || trigger_of(it, self.trace) != trigger);
-        let mut last = LastWrite::of(state, self.trace, of_other_steps);
+        let mut last = LastWrite::new(state, self.trace, from_other_steps);
         if is_wrong_decision(breach) && state == last_write::State::Log && last.restart.is_none() {
             // The facts already say what the log holds.
             last.write.take_if(|it| !it.is_of_snapshot());
@@ -349,7 +349,7 @@ impl<'a> FailedRun<'a> {
     }
 
     /// Chooses a hint about persistence, depending on what the server had saved before its crash.
-    fn note_restart(&mut self, last: LastWrite<'_>) {
+    fn choose_restart_hint(&mut self, last: LastWrite<'_>) {
         let (Some(write), Some(_)) = (last.write, last.restart) else { return };
         self.evidence.has_lost_write = last.is_lost();
         let (rule, hint) = match (last.is_lost(), write.is_of_snapshot()) {
@@ -365,11 +365,11 @@ impl<'a> FailedRun<'a> {
         self.advise(rule, hint);
     }
 
-    fn tell_write_and_restart(&mut self, last: LastWrite<'_>) {
+    fn add_write_and_restart(&mut self, last: LastWrite<'_>) {
         if let Some(write) = last.write {
-            self.tell_step(write.action.by, write.trigger, Some(write.action));
+            self.add_step(write.action.by, write.trigger, Some(write.action));
         }
-        last.restart.into_iter().for_each(|it| self.tell_action(it));
+        last.restart.into_iter().for_each(|it| self.add_action(it));
     }
 }
 

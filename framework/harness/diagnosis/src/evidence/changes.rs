@@ -22,8 +22,8 @@ impl FailedRun<'_> {
             operation.request,
             seconds(call.sent)
         );
-        self.tell(call.from, call.sent, text, None);
-        self.tell_end_of_wait(call);
+        self.add_sentence(call.from, call.sent, text, None);
+        self.add_end_of_wait(call);
     }
 
     fn was_woken(&self, call: &Call) -> bool {

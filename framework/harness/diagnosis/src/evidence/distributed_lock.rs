@@ -21,14 +21,14 @@ impl FailedRun<'_> {
     pub(super) fn follow_lock(&mut self, violation: &Violation) {
         let call = self.wrong_answer(violation).or_else(|| self.waiting_operation(violation));
         let Some(client) = call.map(|call| call.client) else { return self.explain_stuck_call() };
-        if !self.tell_store_operations(client) {
-            self.tell_waits(Party::Client(client));
+        if !self.add_store_operations(client) {
+            self.add_waits(Party::Client(client));
         }
     }
 
     /// Adds the last gets and puts of `client`'s lock to the trail. Returns `false` unless the
     /// client has a lock that has used the store.
-    pub(super) fn tell_store_operations(&mut self, client: usize) -> bool {
+    pub(super) fn add_store_operations(&mut self, client: usize) -> bool {
         let operations = &self.trace.operations;
         let is_of_lock = |it: &Operation| it.client == client && key_of(it).is_none();
         let answered = || operations.iter().rev().filter(|it| it.returned.is_some());
@@ -43,18 +43,18 @@ impl FailedRun<'_> {
         told.reverse();
         told.extend(own.iter().rev());
         for operation in told {
-            self.tell_store_operation(operation);
+            self.add_store_operation(operation);
         }
         true
     }
 
-    fn tell_store_operation(&mut self, operation: &Operation) {
+    fn add_store_operation(&mut self, operation: &Operation) {
         let Operation { client, request, returned: Some(at), answer, .. } = operation else {
             return;
         };
         let line = self.calls_of(operation).first().and_then(|call| self.sending_line(call));
         let text = format!("at {}, client {client} got {answer} for {request}", seconds(*at));
-        self.tell(Party::Client(*client), *at, text, line);
+        self.add_sentence(Party::Client(*client), *at, text, line);
     }
 }
 

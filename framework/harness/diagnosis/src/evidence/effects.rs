@@ -123,11 +123,11 @@ impl<'a> FailedRun<'a> {
 
     /// The section in which a service has first changed its state after its Raft had got this request.
     pub(super) fn section_of_service(&self, request: usize) -> Option<usize> {
-        let of_raft = self.trace.line_of_thread(self.trace.calls[request].handler?)?;
+        let raft_line = self.trace.line_of_thread(self.trace.calls[request].handler?)?;
         let is_it = |(_, section): &(usize, &Section)| {
             section.trigger == Some(Trigger::Request(request))
                 && section.has_changes()
-                && !self.is_in_crate_of(section, Some(&of_raft))
+                && !self.is_in_crate_of(section, Some(&raft_line))
         };
         Some(self.sections().find(is_it)?.0)
     }

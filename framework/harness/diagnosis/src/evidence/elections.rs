@@ -65,7 +65,7 @@ impl<'a> FailedRun<'a> {
             counted(requests.len(), "request", "requests"),
             counted(voters.len(), "vote", "votes")
         );
-        self.tell_timeless(last.from, text.clone(), None);
+        self.add_timeless_sentence(last.from, text.clone(), None);
         if self.quorum(group).is_reached_by(voters.len() + 1) {
             let Some(vote) = requests.iter().filter(is_granted).max_by_key(|it| it.delivered)
             else {
@@ -83,14 +83,14 @@ impl<'a> FailedRun<'a> {
                 if self.term_before(last.from, vote.delivered.unwrap_or_default()) == term {
                     self.clue(&[E7], Strength::Strong, &reason);
                 }
-                self.tell_timeless(last.from, text, self.resuming_line(vote));
+                self.add_timeless_sentence(last.from, text, self.resuming_line(vote));
             }
         } else if let Some(refusal) =
             requests.iter().rfind(|it| it.reply.is_some() && !it.is_accepted())
         {
-            self.tell_exchange("the last refused vote request is", refusal);
+            self.add_exchange("the last refused vote request is", refusal);
         } else {
-            self.tell_exchange("the last vote request is", last);
+            self.add_exchange("the last vote request is", last);
         }
     }
 
@@ -102,8 +102,8 @@ impl<'a> FailedRun<'a> {
         if let Some(save) = self.actions(server).rfind(is_save)
             && let Some(context) = save.context
         {
-            self.tell_action(&ServerAction { context: None, ..*save });
-            self.tell_trigger(server, context.trigger);
+            self.add_action(&ServerAction { context: None, ..*save });
+            self.add_trigger(server, context.trigger);
         }
         // Once it has accepted a command, its election is not the problem.
         let has_led =
@@ -126,8 +126,10 @@ impl<'a> FailedRun<'a> {
         let last = self.calls().rfind(|call| call.from == server);
         let since = last.map(|call| call.sent).max(self.last_restart(server)).unwrap_or_default();
         match last {
-            Some(last) => self.tell_exchange(&format!("the last request of {name} is"), last),
-            None => self.tell_timeless(server, format!("{name} has never sent a request"), None),
+            Some(last) => self.add_exchange(&format!("the last request of {name} is"), last),
+            None => {
+                self.add_timeless_sentence(server, format!("{name} has never sent a request"), None)
+            }
         }
         let is_futile = |call: &&Call| {
             call.to == server
@@ -144,7 +146,7 @@ impl<'a> FailedRun<'a> {
                 refused.len(),
                 seconds(since)
             );
-            return self.tell_exchange(&format!("{text}; the last one is"), last);
+            return self.add_exchange(&format!("{text}; the last one is"), last);
         }
         if last.is_some_and(|last| last.sent == since && last.rpc.is_vote()) {
             let reason = format!(
@@ -153,7 +155,7 @@ impl<'a> FailedRun<'a> {
             );
             self.clue(&[E2], Strength::Sign, &reason);
         }
-        self.tell_waits(server);
+        self.add_waits(server);
     }
 
     /// Explains why a server started an election although it had a leader.
@@ -174,10 +176,10 @@ impl<'a> FailedRun<'a> {
         let heard = self.trace.calls.iter().enumerate().filter(is_reason_to_wait);
         let Some((place, heard)) = heard.max_by_key(|(_, call)| call.arrived) else { return };
         let silence = stood.sent - heard.arrived.unwrap_or_default();
-        self.tell_trigger(server, Trigger::Request(place));
+        self.add_trigger(server, Trigger::Request(place));
         let text =
             format!("{} later, at {}, {name} asked for votes", span(silence), seconds(stood.sent));
-        self.tell(server, stood.sent, text, self.sending_line(stood));
+        self.add_sentence(server, stood.sent, text, self.sending_line(stood));
         let reason = format!(
             "{name} asked for votes {} after a request that must restart its timer",
             span(silence)
@@ -203,8 +205,8 @@ impl<'a> FailedRun<'a> {
         } else if self.calls().all(|call| call.rpc.last().is_none()) {
             let text = "no message of this run has the fields of AppendEntries".to_owned();
             self.clue(&[E9], Strength::Strong, &text);
-            self.tell_timeless(Party::Test, text, None);
-            self.tell_waits(heard.from);
+            self.add_timeless_sentence(Party::Test, text, None);
+            self.add_waits(heard.from);
         }
     }
 
@@ -235,7 +237,7 @@ impl<'a> FailedRun<'a> {
                     self.name(stuck.to),
                     seconds(stuck.sent)
                 );
-                self.tell(heard.from, stuck.sent, text, self.sending_line(stuck));
+                self.add_sentence(heard.from, stuck.sent, text, self.sending_line(stuck));
             }
             None => {
                 if heard.delivered.is_some() {
@@ -245,7 +247,7 @@ impl<'a> FailedRun<'a> {
                         &format!("{reason}, although it had received the reply"),
                     );
                 }
-                self.tell_timeless(heard.from, reason, self.sending_line(heard));
+                self.add_timeless_sentence(heard.from, reason, self.sending_line(heard));
             }
         }
     }

@@ -14,7 +14,7 @@ use lab_record::{Fact, FactKind, Link};
 use lab_rules::{Act, Quorum, Severity, Trail, Violation};
 use lab_trace::{ActionKind, Call, Selection, ServerAction, Trace};
 use labrt_host::watch::ThreadReport;
-use labrt_host::{Failure, FailureKind, Finding, Place};
+use labrt_host::{Place, RunError, RunErrorKind, RuntimeWarning};
 
 use super::timeline::Timeline;
 use crate::hints::Advice;
@@ -97,8 +97,8 @@ impl From<Option<String>> for Line {
 pub(super) struct FailedRun<'a> {
     pub(super) trace: &'a Trace,
     pub(super) findings: &'a Findings,
-    pub(super) failure: &'a Failure,
-    pub(super) runtime_warnings: &'a [Finding],
+    pub(super) failure: &'a RunError,
+    pub(super) runtime_warnings: &'a [RuntimeWarning],
     /// The time of the violation.
     pub(super) at: Duration,
 
@@ -111,7 +111,7 @@ pub(super) struct FailedRun<'a> {
 impl Explanation {
     /// Explains `violation`, or else a failure that the runtime has found. `None` if the run was too
     /// long for its trace.
-    pub(crate) fn of(run: &Run<'_>, trace: &Trace, violation: Option<&Violation>) -> Option<Self> {
+    pub(crate) fn new(run: &Run<'_>, trace: &Trace, violation: Option<&Violation>) -> Option<Self> {
         let Run { findings, failure, runtime_warnings, .. } = *run;
         let at = violation.and_then(Violation::found_at).unwrap_or(failure.at);
         // A trace that filled up later is still used: an early bug often causes the flood of
@@ -119,7 +119,7 @@ impl Explanation {
         if !trace.is_whole_until(at) {
             return None;
         }
-        let harm = Harm::of(run, violation);
+        let harm = Harm::new(run, violation);
         let mut run = FailedRun {
             trace,
             findings,
@@ -130,15 +130,15 @@ impl Explanation {
             told_sections: BTreeSet::new(),
             evidence: Self::default(),
         };
-        run.tell_broken_invariant(violation, &harm);
+        run.add_broken_invariant(violation, &harm);
         match violation {
             Some(violation) => run.explain(violation),
-            None if failure.kind == FailureKind::Panic => run.explain_panic(),
-            None if failure.kind == FailureKind::StepLimit => run.explain_traffic(),
-            None if failure.kind == FailureKind::DeadlockCycle => run.focus_on_holder(),
+            None if failure.kind == RunErrorKind::Panic => run.explain_panic(),
+            None if failure.kind == RunErrorKind::StepLimit => run.explain_traffic(),
+            None if failure.kind == RunErrorKind::DeadlockCycle => run.focus_on_holder(),
             None => {}
         }
-        run.note_state_gaps(&harm);
+        run.record_state_gaps(&harm);
         let (trail, focus) = run.timeline.finish();
         Some(Self { trail, focus, ..run.evidence })
     }
@@ -179,16 +179,16 @@ impl<'a> FailedRun<'a> {
             Trail::Nothing => return,
         }
         if breach.is_safety() {
-            self.note_early_steps(group);
+            self.add_early_steps(group);
         }
-        self.tell_exceeded_timeouts();
+        self.add_exceeded_timeouts();
         if breach.severity == Severity::Limit
             && violation.proven_rule().is_none()
             && !self.evidence.has_wrong_step
         {
-            self.tell_findings();
-            self.tell_ended_thread(actor);
-            self.tell_lost_lock();
+            self.add_runtime_warnings();
+            self.add_ended_thread(actor);
+            self.add_lost_lock();
         }
     }
 
@@ -207,25 +207,36 @@ impl<'a> FailedRun<'a> {
     }
 
     /// Adds a sentence about an event of `party` to the trail.
-    pub(super) fn tell(&mut self, party: Party, at: Duration, text: String, line: impl Into<Line>) {
+    pub(super) fn add_sentence(
+        &mut self,
+        party: Party,
+        at: Duration,
+        text: String,
+        line: impl Into<Line>,
+    ) {
         let fact = Fact { at_us: Some(micros(at)), ..self.fact(party, text, line.into()) };
         self.timeline.add(Some(at), fact);
     }
 
     /// Adds a sentence that has no time of its own, right after the one that was added last.
-    pub(super) fn tell_timeless(&mut self, party: Party, text: String, line: impl Into<Line>) {
+    pub(super) fn add_timeless_sentence(
+        &mut self,
+        party: Party,
+        text: String,
+        line: impl Into<Line>,
+    ) {
         let fact = self.fact(party, text, line.into());
         self.timeline.add(None, fact);
     }
 
     /// Adds a sentence about the final state of the run, at the end of the trail.
-    pub(super) fn tell_final(&mut self, party: Party, text: String, line: impl Into<Line>) {
+    pub(super) fn add_final_sentence(&mut self, party: Party, text: String, line: impl Into<Line>) {
         let fact = self.fact(party, text, line.into());
         self.timeline.add(Some(Duration::MAX), fact);
     }
 
     /// Adds a sentence about the final state of the run, at the beginning of the trail.
-    pub(super) fn tell_first(&mut self, party: Party, text: String, line: impl Into<Line>) {
+    pub(super) fn add_first_sentence(&mut self, party: Party, text: String, line: impl Into<Line>) {
         let fact = self.fact(party, text, line.into());
         self.timeline.add(Some(Duration::ZERO), fact);
     }
@@ -279,7 +290,7 @@ impl<'a> FailedRun<'a> {
 
     /// The quorum of `group`, which must have fixed voters.
     pub(super) fn quorum(&self, group: GroupIndex) -> Quorum {
-        Quorum::of(self.findings.groups[group.0].len())
+        Quorum::new(self.findings.groups[group.0].len())
     }
 
     /// Whether `server` was up and connected when the run failed.

@@ -60,7 +60,7 @@ pub(super) struct LastWrite<'a> {
 
 impl<'a> LastWrite<'a> {
     /// Finds the last write to `state` among `actions`, which are those of one server, in order.
-    pub(super) fn of(
+    pub(super) fn new(
         state: State,
         trace: &'a Trace,
         actions: impl Iterator<Item = &'a ServerAction>,

@@ -67,7 +67,7 @@ impl<'a> FailedRun<'a> {
 
     /// Reports a clerk that has not asked the controller since the latest configuration was made.
     /// Returns whether that is the case.
-    pub(super) fn tell_stale_clerk(&mut self, operation: &Operation) -> bool {
+    pub(super) fn add_stale_clerk(&mut self, operation: &Operation) -> bool {
         let client = Party::Client(operation.client);
         let last = self.trace.queries.iter().rfind(|query| query.by == client);
         let Some((last, (made, latest))) = last.zip(self.trace.configs.last()) else {
@@ -82,7 +82,7 @@ impl<'a> FailedRun<'a> {
                 last.got,
                 latest.number
             );
-            self.tell(client, last.at, text, None);
+            self.add_sentence(client, last.at, text, None);
         }
         is_stale
     }
@@ -123,12 +123,12 @@ impl<'a> FailedRun<'a> {
         true
     }
 
-    fn tell_config(&mut self, group: GroupIndex) {
+    fn add_config(&mut self, group: GroupIndex) {
         let name = self.group_name(group);
         let latest = self.trace.configs.last();
         let latest = latest.map_or(0, |(_, config)| config.number);
         let Some(query) = self.newest_config(group) else {
-            return self.tell_timeless(
+            return self.add_timeless_sentence(
                 Party::Test,
                 format!("{name} has received no configuration"),
                 None,
@@ -138,19 +138,19 @@ impl<'a> FailedRun<'a> {
             if query.got < latest { format!("; the latest is {latest}") } else { String::new() };
         let text =
             format!("{name} got configuration {} at {}{later}", query.got, seconds(query.at));
-        self.tell(query.by, query.at, text, None);
+        self.add_sentence(query.by, query.at, text, None);
     }
 
     /// Explains a stuck group if no shard move accounts for it.
     fn explain_idle_group(&mut self, group: GroupIndex) {
-        self.tell_config(group);
+        self.add_config(group);
         let name = self.group_name(group);
         let number = self.config_number(group);
         let reason = format!(
             "{name} has received configuration {number}, which moves no shard between it and another group"
         );
         self.clue(&[M10, M2], Strength::Sign, &reason);
-        self.tell_new_leader(group, Duration::ZERO);
+        self.add_new_leader(group, Duration::ZERO);
     }
 
     /// Whether `group` lacks the configuration of one of its moves, or still calls its partner.
@@ -179,12 +179,12 @@ impl<'a> FailedRun<'a> {
             "configuration {number} moves shard {shard} from {from} to {to}, at {}",
             seconds(at)
         );
-        self.tell(Party::Test, at, text, None);
+        self.add_sentence(Party::Test, at, text, None);
         for group in [step.from, step.to] {
-            self.tell_config(group);
-            self.tell_new_leader(group, at);
+            self.add_config(group);
+            self.add_new_leader(group, at);
         }
-        self.tell_skipped_arrival(step);
+        self.add_skipped_arrival(step);
         let calls = self.calls_between(step);
         let Some(last) = calls.last() else { return self.explain_missing_calls(step) };
         let is_of_leader = |call: &&&Call| {
@@ -200,23 +200,23 @@ impl<'a> FailedRun<'a> {
             "since configuration {number}, {from} and {to} have made {} to each other",
             counted(calls.len(), "call", "calls")
         );
-        self.tell_exchange(&format!("{text}; one of the last is"), shown);
+        self.add_exchange(&format!("{text}; one of the last is"), shown);
         if self.at <= last.sent + RECENTLY {
             return;
         }
-        self.tell_late_reply(step, last.sent);
-        self.tell_early_confirmation(step, &calls);
+        self.add_late_reply(step, last.sent);
+        self.add_early_confirmation(step, &calls);
 
         let thread = last.sender.and_then(|it| self.trace.threads.all.get(&it.thread));
         if let Some(line) = thread.and_then(|thread| line_of(thread.spawned_at)) {
             let text = "the thread that made the last call was started here".to_owned();
-            self.tell_timeless(last.from, text, Some(line));
+            self.add_timeless_sentence(last.from, text, Some(line));
         }
     }
 
     /// Reports a call that the receiver put into its log, but answered without waiting for the
     /// commit.
-    fn tell_early_confirmation(&mut self, step: &Move, calls: &[&Call]) {
+    fn add_early_confirmation(&mut self, step: &Move, calls: &[&Call]) {
         let is_early = |call: &&&Call| {
             let is_its_save = |action: &ServerAction| {
                 matches!(action.kind, ActionKind::Saves(_))
@@ -230,13 +230,13 @@ impl<'a> FailedRun<'a> {
         if let Some(call) = calls.iter().rfind(is_early) {
             let text =
                 format!("{} saved its log for this call, and answered at once", self.name(call.to));
-            self.tell_exchange(&format!("{text}:"), call);
+            self.add_exchange(&format!("{text}:"), call);
         }
     }
 
     /// Reports a late reply to a call from before this move, if the calls for the move stopped
     /// after it.
-    fn tell_late_reply(&mut self, step: &Move, last_call: Duration) {
+    fn add_late_reply(&mut self, step: &Move, last_call: Duration) {
         let is_late = |(_, call): &(usize, &Call)| {
             let partner = call.from.group().and_then(|group| step.partner_of(group));
             partner.is_some()
@@ -245,13 +245,13 @@ impl<'a> FailedRun<'a> {
                 && call.delivered.is_some_and(|at| step.at < at && last_call < at + LATE)
         };
         if let Some((place, call)) = self.trace.calls.iter().enumerate().rfind(is_late) {
-            self.tell_trigger(call.from, Trigger::Reply(place));
+            self.add_trigger(call.from, Trigger::Reply(place));
         }
     }
 
     /// Reports a source group that advanced to the configuration of `step` before it can have
     /// received the shard.
-    fn tell_skipped_arrival(&mut self, step: &Move) {
+    fn add_skipped_arrival(&mut self, step: &Move) {
         let brings_it =
             |it: &Move| it.shard == step.shard && it.to == step.from && it.number < step.number;
         let Some(arrival) = self.moves().into_iter().rfind(brings_it) else { return };
@@ -273,7 +273,7 @@ impl<'a> FailedRun<'a> {
                 step.number,
                 self.group_name(arrival.from)
             );
-            self.tell(Party::Test, after, text, None);
+            self.add_sentence(Party::Test, after, text, None);
         }
     }
 
@@ -286,7 +286,7 @@ impl<'a> FailedRun<'a> {
         );
         self.clue(&[M8, M2], Strength::Sign, &text);
 
-        self.tell_final(Party::Test, text, None);
+        self.add_final_sentence(Party::Test, text, None);
         let is_transfer = |call: &&Call| {
             let is_of_shards = |party: Party| {
                 let label = party.group().and_then(|it| self.findings.groups[it.0].label);
@@ -303,12 +303,12 @@ impl<'a> FailedRun<'a> {
             seconds(other.sent)
         );
         if let Some(line) = thread.and_then(|thread| line_of(thread.spawned_at)) {
-            self.tell(other.from, other.sent, text, Some(line));
+            self.add_sentence(other.from, other.sent, text, Some(line));
         }
     }
 
     /// Reports a leader that was elected after `since`, and has sent no entry of its own term.
-    fn tell_new_leader(&mut self, group: GroupIndex, since: Duration) {
+    fn add_new_leader(&mut self, group: GroupIndex, since: Duration) {
         let Some((leader, term)) = self.leader(group) else { return };
         let leads = |call: &&Call| {
             call.from == leader && call.rpc.last().is_some() && call.rpc.term() == Some(term)
@@ -323,7 +323,7 @@ impl<'a> FailedRun<'a> {
             let text = format!(
                 "{name} has acted as the leader since {at}, and has sent no entry of its own term"
             );
-            self.tell(leader, elected.sent, text, None);
+            self.add_sentence(leader, elected.sent, text, None);
         }
     }
 }

@@ -86,7 +86,7 @@ impl<'a> FailedRun<'a> {
             call.to.group().is_some_and(|it| self.shows_log(it))
                 && self.entry_during(call).is_none()
         });
-        let has_given_up = operation.input().is_some() && self.note_giving_up(&calls);
+        let has_given_up = operation.input().is_some() && self.add_giving_up(&calls);
         let is_without_log = is_without_log
             && !has_given_up
             && last.is_some_and(|call| self.may_be_behind(call.to, violation));
@@ -94,14 +94,14 @@ impl<'a> FailedRun<'a> {
             && !is_without_log
             && !has_given_up
             && !last.is_some_and(|call| {
-                self.note_reply_to_read(operation, call) || self.note_early_answer(operation, call)
+                self.add_reply_to_read(operation, call) || self.add_early_answer(operation, call)
             })
         {
             if self.follow_writes(operation, violation) {
                 return;
             }
             self.explain_late_copy(operation);
-            self.note_retries(violation);
+            self.add_retries(violation);
         }
         let Some(call) = last else { return };
         let lost = calls.iter().filter(|call| call.delivered.is_none() && !call.is_copy()).count();
@@ -113,12 +113,12 @@ impl<'a> FailedRun<'a> {
                 "client {client} sent {count} requests for `{text}`, {lost} without a reply; the last answered one is"
             ),
         };
-        self.tell_exchange(&opening, call);
-        self.tell_end_of_wait(call);
+        self.add_exchange(&opening, call);
+        self.add_end_of_wait(call);
         if is_without_log {
             let text =
                 format!("{} sent no new entry while it handled this request", self.name(call.to));
-            self.tell_timeless(call.to, text.clone(), None);
+            self.add_timeless_sentence(call.to, text.clone(), None);
             let is_its_save = |action: &ServerAction| {
                 matches!(action.kind, lab_trace::ActionKind::Saves(_))
                     && action.context.map(|it| it.thread) == call.handler
@@ -135,7 +135,7 @@ impl<'a> FailedRun<'a> {
             }
         }
         if !self.findings.groups.iter().any(|group| group.has_raft) {
-            self.note_gaps(call.to, call.answered().unwrap_or(self.at), call.handler.as_slice());
+            self.add_race(call.to, call.answered().unwrap_or(self.at), call.handler.as_slice());
         }
     }
 
@@ -159,7 +159,7 @@ impl<'a> FailedRun<'a> {
 
     /// Adds a clue if the clerk returned after a reply that it had earlier treated as a refusal.
     /// Returns whether it did. `calls` are those of one operation.
-    pub(super) fn note_giving_up(&mut self, calls: &[&Call]) -> bool {
+    pub(super) fn add_giving_up(&mut self, calls: &[&Call]) -> bool {
         let Some(last) = calls.iter().rfind(|call| call.delivered.is_some()) else { return false };
         let has_same_reply = |call: &&Call| {
             call.delivered.is_some_and(|at| at < last.sent)
@@ -180,9 +180,9 @@ impl<'a> FailedRun<'a> {
         let calls = self.calls_of(operation);
         let Some(last) = calls.iter().rfind(|call| !call.is_copy()) else {
             if !self.trace.configs.is_empty() {
-                self.tell_stale_clerk(operation);
+                self.add_stale_clerk(operation);
             }
-            return self.tell_waits(client);
+            return self.add_waits(client);
         };
         if last.sent + TIMEOUT < self.at {
             return self.explain_last_call(operation, last);
@@ -190,24 +190,22 @@ impl<'a> FailedRun<'a> {
         let Some(group) = self.owner_of(operation).or(last.to.group()) else { return };
         if !self.findings.groups[group.0].has_raft {
             let answered = calls.iter().rfind(|call| call.reply.is_some()).unwrap_or(last);
-            return self.tell_exchange(
-                "the client goes on asking; its last answered request is",
-                answered,
-            );
+            return self
+                .add_exchange("the client goes on asking; its last answered request is", answered);
         }
         let recent = calls.iter().filter(|call| self.at < call.sent + 2 * TIMEOUT);
         let recent: Vec<&Call> =
             recent.copied().filter(|it| it.to.group() == Some(group)).collect();
         if recent.is_empty() {
             // A test may keep a clerk from the latest configuration until a move is over.
-            if !self.tell_stale_clerk(operation) && self.follow_move(operation) {
+            if !self.add_stale_clerk(operation) && self.follow_move(operation) {
                 return;
             }
             let opening = format!(
                 "the client does not ask {}, which owns the shard; it sends",
                 self.group_name(group)
             );
-            return self.tell_exchange(&opening, last);
+            return self.add_exchange(&opening, last);
         }
         let Some((leader, _)) = self.leader(group) else {
             return self.follow_election(group, None);
@@ -224,7 +222,7 @@ impl<'a> FailedRun<'a> {
             );
             let is_sharded = !self.trace.configs.is_empty();
             self.clue(if is_sharded { &[M11] } else { &[K7] }, Strength::Strong, &text);
-            return self.tell_exchange(&format!("{text}; it sends"), recent[recent.len() - 1]);
+            return self.add_exchange(&format!("{text}; it sends"), recent[recent.len() - 1]);
         }
         let answered =
             calls.iter().copied().filter(|call| call.to == leader && call.reply.is_some());
@@ -250,9 +248,9 @@ impl<'a> FailedRun<'a> {
             "{name} acts as the leader, and gave the same answer {}, last to",
             counted(count, "time", "times")
         );
-        self.tell_idle_threads(last.to);
-        self.tell_exchange(&opening, last);
-        self.tell_end_of_wait(last);
+        self.add_idle_threads(last.to);
+        self.add_exchange(&opening, last);
+        self.add_end_of_wait(last);
         let entry = self.entry_during(last);
         if entry.is_some_and(|index| self.commit_of(group) + 1 < index) {
             return self.follow_entry(group);
@@ -266,14 +264,14 @@ impl<'a> FailedRun<'a> {
                 "{name} sent index {index} while it handled this request, which took {took}"
             );
 
-            return self.tell_timeless(last.to, text, None);
+            return self.add_timeless_sentence(last.to, text, None);
         }
         let mut text = format!("that took {took}, and {name} sent no new entry meanwhile");
         if let Some(first) = answered.iter().find(|call| self.entry_during(call).is_some()) {
             let at = seconds(first.arrived.unwrap_or_default());
             text += &format!("; it did when it got this operation at {at}");
         }
-        self.tell_timeless(last.to, text, Line::passed(self.last_line_of_handler(last)));
+        self.add_timeless_sentence(last.to, text, Line::passed(self.last_line_of_handler(last)));
     }
 
     /// Reports it if the last handlers all gave up on entries that were committed later. Returns
@@ -292,13 +290,13 @@ impl<'a> FailedRun<'a> {
             return false;
         }
         let (call, index) = tries[0];
-        self.tell_exchange("one of the last requests to the leader is", call);
+        self.add_exchange("one of the last requests to the leader is", call);
         let text = format!(
             "{} sent index {index} meanwhile, and a majority acknowledged it only after that answer",
             self.name(call.to)
         );
-        self.tell_timeless(call.to, text, None);
-        self.tell_end_of_wait(call);
+        self.add_timeless_sentence(call.to, text, None);
+        self.add_end_of_wait(call);
         self.blame_line(
             "HANDLER_GIVES_UP",
             "a handler must wait longer than a commit takes; allow for several slow round trips",
@@ -316,13 +314,13 @@ impl<'a> FailedRun<'a> {
 
     /// Explains why the clerk has sent nothing since its request `last`.
     fn explain_last_call(&mut self, operation: &Operation, last: &Call) {
-        self.tell_exchange(&format!("the last request of client {} is", operation.client), last);
+        self.add_exchange(&format!("the last request of client {} is", operation.client), last);
         let is_handler = |it: &&&labrt_host::watch::ThreadReport| Some(it.number) == last.handler;
         let threads = self.waiting_threads(last.to);
         let Some(wait) = threads.iter().find(is_handler).and_then(|it| it.waits.as_ref()) else {
-            return self.tell_waits(Party::Client(operation.client));
+            return self.add_waits(Party::Client(operation.client));
         };
-        self.tell_idle_threads(last.to);
+        self.add_idle_threads(last.to);
         let name = self.name(last.to);
         let verb = wait.verb();
         let waits = format!(
@@ -346,8 +344,8 @@ impl<'a> FailedRun<'a> {
                 }
                 None => format!("{name} has sent no new entry since the request came"),
             };
-            self.tell_timeless(last.to, text, None);
+            self.add_timeless_sentence(last.to, text, None);
         }
-        self.tell_first(last.to, waits, line_of(wait.place));
+        self.add_first_sentence(last.to, waits, line_of(wait.place));
     }
 }

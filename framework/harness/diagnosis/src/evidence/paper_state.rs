@@ -37,7 +37,7 @@ pub(super) struct Field<T> {
 pub(super) struct PaperState<'a>(Vec<(String, Item<'a>)>);
 
 impl<'a> PaperState<'a> {
-    pub(super) fn of(fields: &'a Fields) -> Self {
+    pub(super) fn new(fields: &'a Fields) -> Self {
         let outer =
             |(name, value): (&'a str, &'a str)| (name.to_owned(), Item { key: Some(name), value });
         let mut all = Vec::from_iter(fields.iter().map(outer));
@@ -161,7 +161,7 @@ mod tests {
     use super::*;
 
     fn read<T>(fields: &str, question: impl Fn(&PaperState<'_>) -> T) -> T {
-        question(&PaperState::of(&Fields::default().updated(&format!("State {{ {fields} }}"))))
+        question(&PaperState::new(&Fields::default().updated(&format!("State {{ {fields} }}"))))
     }
 
     fn matches(fields: &str) -> Vec<String> {

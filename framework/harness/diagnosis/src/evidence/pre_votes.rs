@@ -47,11 +47,11 @@ impl<'a> FailedRun<'a> {
         let last_grant = self.calls().filter(is_grant).max_by_key(|it| it.delivered);
         let trigger = stood.sender.map(|it| it.trigger);
         if let Some(trigger) = trigger {
-            self.tell_trigger(server, trigger);
+            self.add_trigger(server, trigger);
         }
         let term = stood.rpc.term().unwrap_or_default();
         let text = format!("at {}, {name} asked for votes in term {term}", seconds(stood.sent));
-        self.tell(server, stood.sent, text, self.sending_line(stood));
+        self.add_sentence(server, stood.sent, text, self.sending_line(stood));
 
         let is_obeyed_late = |it: &&Call| {
             (it.from, it.rpc) == (server, stood.rpc)
@@ -60,7 +60,7 @@ impl<'a> FailedRun<'a> {
                 && self.had_leader(it.to, it.arrived).is_some()
         };
         if let Some(late) = self.calls().find(is_obeyed_late) {
-            self.tell_exchange("a vote request that arrived late is", late);
+            self.add_exchange("a vote request that arrived late is", late);
             self.advise(
                 Q2,
                 "while you have a leader, refuse a real vote too, before you look at its term",
@@ -69,7 +69,7 @@ impl<'a> FailedRun<'a> {
             && self.trace.calls[order].is_copy()
         {
             let text = format!("{name} started an election after an old request had arrived again");
-            self.tell_timeless(server, text, None);
+            self.add_timeless_sentence(server, text, None);
             self.advise(T1, "ignore a TimeoutNow request from an earlier term");
         } else if self.calls().all(|it| it.rpc != Rpc::PreVote) {
             self.clue(&[Q1], Strength::Strong, "no request of this run is named as a pre-vote");
@@ -85,7 +85,7 @@ impl<'a> FailedRun<'a> {
                 let time = span(TIMEOUT_MAX);
                 let text =
                     format!("only {peers} had granted {name} a pre-vote in the {time} before");
-                self.tell_timeless(server, text, None);
+                self.add_timeless_sentence(server, text, None);
             }
         }
     }
@@ -93,11 +93,11 @@ impl<'a> FailedRun<'a> {
     /// Reports the pre-vote `call`, and whether it changed the voter's state or one of the two
     /// servers had a leader.
     fn explain_answer_to_pre_vote(&mut self, call: &Call) {
-        self.tell_exchange(&format!("{} asked with", self.name(call.from)), call);
+        self.add_exchange(&format!("{} asked with", self.name(call.from)), call);
         if self.has_changed_voter(call) {
             let text =
                 format!("{} saved a new state while it handled a pre-vote", self.name(call.to));
-            self.tell_timeless(call.to, text, None);
+            self.add_timeless_sentence(call.to, text, None);
         } else if let Some(time) = self.had_leader(call.to, call.arrived) {
             let voter = self.name(call.to);
             let time = span(time);
@@ -125,7 +125,7 @@ impl<'a> FailedRun<'a> {
         if told.is_some_and(|action| {
             action.kind == ActionKind::Tells(State { term, is_leader: false })
         }) {
-            self.tell_exchange(&format!("the last request of {name} as a leader is"), last);
+            self.add_exchange(&format!("the last request of {name} as a leader is"), last);
         } else if let Some(pre_vote) = self.calls().rfind(|it| self.has_changed_voter(it)) {
             self.explain_answer_to_pre_vote(pre_vote);
         }
@@ -169,7 +169,7 @@ impl<'a> FailedRun<'a> {
             self.name(heartbeat.to)
         );
         self.clue(&[Q4], Strength::Strong, &reason);
-        self.tell(leader, heartbeat.sent, reason, self.sending_line(heartbeat));
+        self.add_sentence(leader, heartbeat.sent, reason, self.sending_line(heartbeat));
     }
 
     /// Follows the last pre-vote of the server with the best log, among those that a majority answers.
@@ -184,7 +184,7 @@ impl<'a> FailedRun<'a> {
             .filter(|it| quorum.is_reached_by(1 + self.repliers(it.from, since, is_pre_vote)))
             .max_by_key(|it| {
                 [Field::LastLogTerm, Field::LastLogIndex]
-                    .map(|field| Fields::of(&it.request).number(field))
+                    .map(|field| Fields::parse(&it.request).number(field))
             });
         let Some(best) = best else { return false };
         let server = best.from;
@@ -192,7 +192,7 @@ impl<'a> FailedRun<'a> {
         let has_won = quorum.is_reached_by(1 + self.repliers(server, since, is_granted));
         let mut own = answered.clone().filter(|it| it.from == server);
         let Some(shown) = own.rfind(|it| is_granted(it) == has_won) else { return false };
-        self.tell_exchange(
+        self.add_exchange(
             &format!("{name} has recently asked for no real vote; its pre-votes include"),
             shown,
         );
@@ -202,18 +202,18 @@ impl<'a> FailedRun<'a> {
 
         let voter = self.name(shown.to);
         let [own_term, its_term] = [server, shown.to].map(|it| self.term_before(it, self.at));
-        let asked_term = Fields::of(&shown.request).number(Field::Term);
+        let asked_term = Fields::parse(&shown.request).number(Field::Term);
         let silence = self.time_without_leader(shown.to, shown.sent).unwrap_or(shown.sent);
         let last_of = |sender| answered.clone().rfind(|it| it.from == sender);
         if has_won {
             let text =
                 format!("{name} has received `vote_granted` from enough servers for a majority");
-            self.tell_timeless(server, text, self.resuming_line(shown));
+            self.add_timeless_sentence(server, text, self.resuming_line(shown));
         } else if own_term < its_term && asked_term <= Some(its_term) {
             if reply.term == Some(its_term) {
                 let text =
                     format!("{voter} has shown term {its_term}, and {name} asks for no later one");
-                self.tell_timeless(server, text, self.resuming_line(shown));
+                self.add_timeless_sentence(server, text, self.resuming_line(shown));
             }
         } else if let Some((pre_vote, held)) = [server, shown.to]
             .into_iter()
@@ -224,13 +224,13 @@ impl<'a> FailedRun<'a> {
             let request = pre_vote.describe_request();
             let text =
                 format!("{sender} has shown an entry of term {held}, and later sent {request}");
-            self.tell_timeless(pre_vote.from, text, None);
+            self.add_timeless_sentence(pre_vote.from, text, None);
         } else if TIMEOUT_MAX < silence {
             let text = format!(
                 "{voter} refused, and had sent or accepted no AppendEntries for {}",
                 span(silence)
             );
-            self.tell_timeless(shown.to, text, None);
+            self.add_timeless_sentence(shown.to, text, None);
         }
         true
     }
@@ -247,10 +247,10 @@ impl<'a> FailedRun<'a> {
                 Rpc::Snapshot { .. } => Field::LastIncludedTerm,
                 _ => return None,
             };
-            Some((it.rpc.term(), Fields::of(&it.request).number(field)?))
+            Some((it.rpc.term(), Fields::parse(&it.request).number(field)?))
         };
         let (_, held) = self.calls().filter_map(shown).max()?;
-        (Fields::of(&pre_vote.request).number(Field::LastLogTerm)? < held).then_some(held)
+        (Fields::parse(&pre_vote.request).number(Field::LastLogTerm)? < held).then_some(held)
     }
 
     /// The number of servers whose replies to `wanted` calls have reached `server` after `since`.

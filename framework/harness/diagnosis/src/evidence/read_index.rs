@@ -16,7 +16,7 @@ impl FailedRun<'_> {
         breach: Breach,
     ) {
         if breach == Breach::READ_HANGS {
-            return self.tell_waiting_reads(group);
+            return self.add_waiting_reads(group);
         }
         let Some(server) = server else { return };
         let last = self.actions(server).rev().find_map(|action| match action.kind {
@@ -31,9 +31,9 @@ impl FailedRun<'_> {
             self.advise(F2, "a single server is a majority: it commits its no-op entry and confirms a read at once");
         }
         if let Some(context) = action.context {
-            self.tell_trigger(server, context.trigger);
+            self.add_trigger(server, context.trigger);
         }
-        self.tell_action(action);
+        self.add_action(action);
     }
 
     /// Explains a read index that misses a committed command. Either a later leader committed that
@@ -54,9 +54,9 @@ impl FailedRun<'_> {
             "at {}, {leader} first sent as the leader of term {term}",
             seconds(newest.sent)
         );
-        self.tell(newest.from, newest.sent, text, None);
+        self.add_sentence(newest.from, newest.sent, text, None);
         let text = format!("index {index} was first applied at {}", seconds(delivery.at));
-        self.tell(delivery.by, delivery.at, text, None);
+        self.add_sentence(delivery.by, delivery.at, text, None);
 
         let own_term = self.term_before(server, self.at);
         // A leader that is the only voter may send nothing, so only its commands show it.
@@ -69,14 +69,14 @@ impl FailedRun<'_> {
             || newest.from == server
                 && accepted.is_some_and(|it| it.by != server && newest.sent < it.at);
         if is_replaced && newest.sent <= delivery.at {
-            accepted.into_iter().for_each(|it| self.tell_action(it));
+            accepted.into_iter().for_each(|it| self.add_action(it));
             let is_later = |it: &Call| read.called <= it.sent && it.is_accepted();
             let peers = counted(self.repliers(server, read.called, is_later), "peer", "peers");
             let reason = format!(
                 "{name} has shown no later term than {own_term}; its requests since the call have brought a success from {peers}"
             );
             self.clue(&[F2], Strength::Strong, &reason);
-            self.tell_final(server, reason, None);
+            self.add_final_sentence(server, reason, None);
             let voters = self.findings.voters.get(&group).map(|it| members(it.at(index)));
             if voters.is_some_and(|it| !it.contains(&read.server)) {
                 self.advise(
@@ -89,7 +89,7 @@ impl FailedRun<'_> {
         }
     }
 
-    fn tell_waiting_reads(&mut self, group: GroupIndex) {
+    fn add_waiting_reads(&mut self, group: GroupIndex) {
         for server in self.servers(group) {
             let reads =
                 self.waiting_threads(server).into_iter().filter(|it| it.name == "confirm_read");
@@ -101,7 +101,7 @@ impl FailedRun<'_> {
                     self.name(server),
                     seconds(wait.since)
                 );
-                self.tell(server, wait.since, text, line_of(wait.place));
+                self.add_sentence(server, wait.since, text, line_of(wait.place));
             }
         }
     }

@@ -18,7 +18,7 @@ use crate::rule_id::RuleId::*;
 impl FailedRun<'_> {
     /// Reports a read that was answered too early, without a value, or by a group that no longer
     /// owns the key. Returns whether that is the case.
-    pub(super) fn note_early_answer(&mut self, read: &Operation, call: &Call) -> bool {
+    pub(super) fn add_early_answer(&mut self, read: &Operation, call: &Call) -> bool {
         let (Some(group), Some(at)) = (call.to.group(), call.answered()) else { return false };
         let name = self.name(call.to);
         // The entry of an earlier try may have brought the answer.
@@ -61,7 +61,7 @@ impl FailedRun<'_> {
             return false;
         };
         self.clue(rules, Strength::Strong, &text);
-        self.tell_timeless(call.to, text, None);
+        self.add_timeless_sentence(call.to, text, None);
         true
     }
 
@@ -79,7 +79,7 @@ impl FailedRun<'_> {
 
     /// Reports a reply to a read that contains a value of another key, and so answers another
     /// request. Returns whether that is the case.
-    pub(super) fn note_reply_to_read(&mut self, read: &Operation, call: &Call) -> bool {
+    pub(super) fn add_reply_to_read(&mut self, read: &Operation, call: &Call) -> bool {
         let (Some(input), Some((_, reply))) = (read.input(), &call.reply) else { return false };
         let writes = || self.trace.operations.iter().filter_map(written);
         let is_foreign = |(key, text): &(&str, &str)| {
@@ -92,7 +92,7 @@ impl FailedRun<'_> {
         if let Some((key, text)) = writes().find(is_foreign) {
             let message = format!("the reply has `{text}`, which was written to key `{key}`");
             self.clue(&[K2], Strength::Strong, &message);
-            self.tell_timeless(call.to, message, None);
+            self.add_timeless_sentence(call.to, message, None);
             return true;
         }
 
@@ -111,18 +111,18 @@ impl FailedRun<'_> {
         // If no read has ever returned the write, it may never have been in the state.
         let was_never_read = [Breach::APPEND_LOST, Breach::APPEND_SKIPPED].contains(&breach);
         if !was_never_read {
-            self.tell_restore(copy.group, time.clone());
+            self.add_restore(copy.group, time.clone());
         }
         self.explain_moves(write, copy, time.end);
-        self.tell_early_write(write, copy);
+        self.add_early_write(write, copy);
         if let Some(call) = self.calls_of(read).iter().rfind(|call| call.delivered.is_some()) {
-            self.tell_exchange("the read is", call);
-            self.tell_end_of_wait(call);
+            self.add_exchange("the read is", call);
+            self.add_end_of_wait(call);
         }
     }
 
     /// Reports a write that a group logged before it knew that it owns the key.
-    fn tell_early_write(&mut self, write: &Operation, copy: Logged<'_>) {
+    fn add_early_write(&mut self, write: &Operation, copy: Logged<'_>) {
         if self.trace.configs.is_empty() {
             return;
         }
@@ -141,7 +141,7 @@ impl FailedRun<'_> {
                 "{} logged the write before it had received a configuration that gives it the shard",
                 self.group_name(copy.group)
             );
-            self.tell_timeless(copy.entry.by, text, None);
+            self.add_timeless_sentence(copy.entry.by, text, None);
         }
     }
 
@@ -171,14 +171,14 @@ impl FailedRun<'_> {
             let text = format!(
                 "{name} logged the write after it had received configuration {number}, which takes the shard away"
             );
-            self.tell_timeless(copy.entry.by, text, None);
+            self.add_timeless_sentence(copy.entry.by, text, None);
         }
-        self.tell(Party::Test, step.at, moved, None);
+        self.add_sentence(Party::Test, step.at, moved, None);
     }
 
     /// Reports a server of `group` that restored its state from a snapshot during `time`, and later
     /// became leader. Returns whether there is one.
-    pub(super) fn tell_restore(&mut self, group: GroupIndex, time: Range<Duration>) -> bool {
+    pub(super) fn add_restore(&mut self, group: GroupIndex, time: Range<Duration>) -> bool {
         let has_led = |action: &ServerAction| {
             self.calls().any(|call| {
                 call.from == action.by && action.at < call.sent && call.rpc.last().is_some()
@@ -207,7 +207,7 @@ impl FailedRun<'_> {
         if let ActionKind::Answers(call) = action.kind {
             line = self.line_in(self.section_of_service(call), line);
         }
-        self.tell(action.by, action.at, text, line);
+        self.add_sentence(action.by, action.at, text, line);
         true
     }
 }

@@ -53,7 +53,7 @@ impl<'a> FailedRun<'a> {
             counted(servers.len(), "connected follower", "connected followers"),
             counted(holders.len(), "acknowledgement", "acknowledgements")
         );
-        self.tell_timeless(leader, text, None);
+        self.add_timeless_sentence(leader, text, None);
         let announced = self.commit_of(group);
         let has_majority = self.quorum(group).is_reached_by(holders.len() + 1);
         if has_majority && announced < index {
@@ -66,8 +66,8 @@ impl<'a> FailedRun<'a> {
             let text = format!(
                 "{name} has announced commit index {announced}, and has not applied index {index}"
             );
-            self.tell_timeless(leader, text, None);
-            self.tell_applier(leader, journey.since);
+            self.add_timeless_sentence(leader, text, None);
+            self.add_applier(leader, journey.since);
         }
     }
 
@@ -162,12 +162,12 @@ impl<'a> FailedRun<'a> {
             return false;
         };
         match (self.last_delivery(server), restart) {
-            (Some(last), _) => self.tell_action(&ServerAction { context: None, ..*last }),
-            (None, Some(at)) => self.tell_restart(server, at, None),
+            (Some(last), _) => self.add_action(&ServerAction { context: None, ..*last }),
+            (None, Some(at)) => self.add_restart(server, at, None),
             (None, None) => {}
         }
-        self.tell_applier(server, first.arrived.unwrap_or_default());
-        self.tell_trigger(server, Trigger::Request(place));
+        self.add_applier(server, first.arrived.unwrap_or_default());
+        self.add_trigger(server, Trigger::Request(place));
         // The paper's reply to a snapshot has no field that says whether the follower has taken it.
         let verb = if first.rpc.is_snapshot() { "answered" } else { "accepted" };
         let count = news.iter().filter(|(_, call)| call.method == first.method).count();
@@ -176,7 +176,7 @@ impl<'a> FailedRun<'a> {
             counted(count, "call", "calls"),
             first.method
         );
-        self.tell_timeless(server, text, None);
+        self.add_timeless_sentence(server, text, None);
         let saves_it = |action: &ServerAction| {
             action.kind == ActionKind::Saves(SaveChange::Snapshot)
                 && first.arrived <= Some(action.at)
@@ -193,7 +193,7 @@ impl<'a> FailedRun<'a> {
     }
 
     /// Reports where the applier thread waits.
-    fn tell_applier(&mut self, server: Party, since: Duration) {
+    fn add_applier(&mut self, server: Party, since: Duration) {
         // All servers run the same code, so an entry that any of them applies shows which thread
         // that is.
         let delivery = self.trace.actions.iter().rfind(|action| index_of(action).is_some());
@@ -212,7 +212,7 @@ impl<'a> FailedRun<'a> {
         let verb = wait.verb();
         let text =
             format!("thread '{}' of {name} {verb} since {}", report.name, seconds(wait.since));
-        self.tell_final(server, text, line_of(wait.place));
+        self.add_final_sentence(server, text, line_of(wait.place));
         let before_wait = |gap: &&Gap| gap.thread == report.number && since <= gap.at;
         if let Some(gap) = self.trace.threads.gaps.iter().rfind(before_wait)
             && Self::waits_for_news(wait.operation)
@@ -221,7 +221,7 @@ impl<'a> FailedRun<'a> {
                 "thread '{}' of {name} took a lock twice before it waited, and another thread took one in between",
                 report.name
             );
-            self.tell_final(server, text, line_of(gap.second));
+            self.add_final_sentence(server, text, line_of(gap.second));
         }
     }
 
@@ -229,22 +229,22 @@ impl<'a> FailedRun<'a> {
     fn explain_uncommitted(&mut self, journey: Journey, holders: &[Party], announced: u64) {
         let acknowledgements = holders.iter().filter_map(|it| self.acknowledgement(journey, *it));
         let Some(last) = acknowledgements.max_by_key(|call| call.delivered) else { return };
-        self.tell_exchange("the last acknowledgement came for", last);
+        self.add_exchange("the last acknowledgement came for", last);
         let name = self.name(journey.leader);
         let text = format!("{name} got that reply, and has sent no commit index above {announced}");
-        self.tell_timeless(journey.leader, text, self.resuming_line(last));
-        self.tell_dropped_reply(last);
+        self.add_timeless_sentence(journey.leader, text, self.resuming_line(last));
+        self.add_dropped_reply(last);
     }
 
     /// Reports a slow reply after which the calling thread did nothing.
-    fn tell_dropped_reply(&mut self, call: &Call) {
+    fn add_dropped_reply(&mut self, call: &Call) {
         let took = call.delivered.unwrap_or(call.sent) - call.sent;
         if LATE < took && call.resumed_at.is_none() {
             let text = format!(
                 "that reply took {}, and the thread that got it has taken no lock and woken nobody since",
                 span(took)
             );
-            self.tell_timeless(call.from, text, self.sending_line(call));
+            self.add_timeless_sentence(call.from, text, self.sending_line(call));
         }
     }
 
@@ -263,10 +263,10 @@ impl<'a> FailedRun<'a> {
                 format!("{leader} has recently sent no AppendEntries and no snapshot to {name}");
             return match all.last() {
                 Some(last) => {
-                    self.tell_exchange(&format!("the last request of {leader} to {name} is"), last);
-                    self.tell_timeless(journey.leader, text, self.sending_line(last));
+                    self.add_exchange(&format!("the last request of {leader} to {name} is"), last);
+                    self.add_timeless_sentence(journey.leader, text, self.sending_line(last));
                 }
-                None => self.tell_timeless(
+                None => self.add_timeless_sentence(
                     journey.leader,
                     format!("{leader} has sent no AppendEntries to {name} in that term"),
                     None,
@@ -288,16 +288,16 @@ impl<'a> FailedRun<'a> {
             journey.index
         );
         if let Some(answered) = answered.last() {
-            self.tell_exchange("the last answered request is", answered);
+            self.add_exchange("the last answered request is", answered);
         }
-        self.tell_timeless(journey.leader, text, self.sending_line(last));
+        self.add_timeless_sentence(journey.leader, text, self.sending_line(last));
         // A leader that repeats entries which the follower has accepted has learned nothing from the reply.
         if let [.., earlier, latest] = answered[..]
             && earlier.rpc.last() == latest.rpc.last()
             && !latest.rpc.is_heartbeat()
         {
             let text = format!("{leader} got that reply, and one for the same index before it");
-            self.tell_timeless(journey.leader, text, self.resuming_line(latest));
+            self.add_timeless_sentence(journey.leader, text, self.resuming_line(latest));
         }
     }
 
@@ -306,7 +306,7 @@ impl<'a> FailedRun<'a> {
         let last = refusals[0];
         let leader = self.name(journey.leader);
         let name = self.name(last.to);
-        self.tell_exchange(&format!("the last request that {name} refused is"), last);
+        self.add_exchange(&format!("the last request that {name} refused is"), last);
         if self.explain_changed_term(journey, last) {
             return;
         }
@@ -344,8 +344,8 @@ impl<'a> FailedRun<'a> {
             }
             _ => return,
         };
-        self.tell_timeless(journey.leader, text, self.resuming_line(last));
-        self.tell_dropped_reply(last);
+        self.add_timeless_sentence(journey.leader, text, self.resuming_line(last));
+        self.add_dropped_reply(last);
     }
 
     /// Reports it if the follower has accepted the previous entry of `refused` with another term.
@@ -372,7 +372,7 @@ impl<'a> FailedRun<'a> {
             earlier.entry.term,
             seconds(earlier.sent)
         );
-        self.tell_timeless(journey.leader, text, self.sending_line(refused));
+        self.add_timeless_sentence(journey.leader, text, self.sending_line(refused));
         self.blame_line(
             "PREVIOUS_TERM_CHANGES",
             "send the term of the entry at the previous index; it never changes while you lead",
@@ -403,7 +403,7 @@ impl<'a> FailedRun<'a> {
             self.name(follower),
             journey.index
         );
-        self.tell_exchange(&format!("{text}; the last one is"), last);
+        self.add_exchange(&format!("{text}; the last one is"), last);
     }
 }
 

@@ -22,7 +22,7 @@ pub(super) struct Restored<'a> {
 impl<'a> FailedRun<'a> {
     /// Adds the restart of `server` at the time `at` to the trail. `line` is a line of `make`, if
     /// `make` is to blame.
-    pub(super) fn tell_restart(&mut self, server: Party, at: Duration, line: impl Into<Line>) {
+    pub(super) fn add_restart(&mut self, server: Party, at: Duration, line: impl Into<Line>) {
         let name = self.name(server);
         let mut changes = Vec::new();
         let mut saved = None;
@@ -45,7 +45,7 @@ impl<'a> FailedRun<'a> {
             Some(save) => format!("the last save of {name} was at {}{contents}", seconds(save.at)),
             None => format!("{name} had never saved anything"),
         };
-        self.tell_timeless(server, text, None);
+        self.add_timeless_sentence(server, text, None);
     }
 
     /// Adds a restart that did not restore what was saved to the trail. Returns a line of `make`.
@@ -57,7 +57,7 @@ impl<'a> FailedRun<'a> {
             line.ran = self.lines_run(section.thread, |_| true);
         }
         let source = line.source.clone();
-        self.tell_restart(server, at, line);
+        self.add_restart(server, at, line);
         source
     }
 

@@ -3,19 +3,19 @@
 use lab_messages::Party;
 use lab_rules::seconds;
 use lab_trace::line_of;
-use labrt_host::{FindingKind, Operation};
+use labrt_host::{Operation, WarningKind};
 
 use super::failed_run::FailedRun;
 
 impl FailedRun<'_> {
     /// Adds the runtime's findings. Each of them can explain any missed limit.
-    pub(super) fn tell_findings(&mut self) {
+    pub(super) fn add_runtime_warnings(&mut self) {
         for finding in self.runtime_warnings {
             let machine = finding.machine.as_deref().unwrap_or("the test");
             let mut servers = self.findings.groups.iter().flat_map(|it| self.servers(it.group));
             let party = servers.find(|it| self.name(*it) == machine).unwrap_or(Party::Test);
             match finding.kind {
-                FindingKind::ForgottenNotify { waits_at, changed_at, since } => {
+                WarningKind::ForgottenNotify { waits_at, changed_at, since } => {
                     let [Some(waits), Some(changed)] = [waits_at, changed_at].map(line_of) else {
                         continue;
                     };
@@ -23,9 +23,9 @@ impl FailedRun<'_> {
                         "at {}, {machine} made the condition of the wait at {waits} true, and notified nobody",
                         seconds(since)
                     );
-                    self.tell(party, since, text, Some(changed));
+                    self.add_sentence(party, since, text, Some(changed));
                 }
-                FindingKind::WaitUnderLock { operation, waits_at, locked_at } => {
+                WarningKind::WaitUnderLock { operation, waits_at, locked_at } => {
                     let [Some(waits), Some(locked)] = [waits_at, locked_at].map(line_of) else {
                         continue;
                     };
@@ -39,9 +39,9 @@ impl FailedRun<'_> {
                     let text = format!(
                         "a thread of {machine} {verb} while it holds the lock taken at {locked}"
                     );
-                    self.tell_final(party, text, Some(waits));
+                    self.add_final_sentence(party, text, Some(waits));
                 }
-                FindingKind::ForeignCall { .. } | FindingKind::BusyLoop { .. } => {}
+                WarningKind::ForeignCall { .. } | WarningKind::BusyLoop { .. } => {}
             }
         }
     }

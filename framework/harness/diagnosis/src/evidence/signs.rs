@@ -19,15 +19,15 @@ const ONE_APPLIER: &str =
 
 impl FailedRun<'_> {
     /// Adds clues for the rules about the message that triggered `action`.
-    pub(super) fn note_signs(&mut self, trigger: Trigger, action: &ServerAction) {
+    pub(super) fn add_trigger_clues(&mut self, trigger: Trigger, action: &ServerAction) {
         match trigger {
-            Trigger::Request(call) => self.note_request(&self.trace.calls[call], action),
-            Trigger::Reply(call) => self.note_reply(&self.trace.calls[call], action),
+            Trigger::Request(call) => self.add_request_clues(&self.trace.calls[call], action),
+            Trigger::Reply(call) => self.add_reply_clues(&self.trace.calls[call], action),
             Trigger::Timer(..) | Trigger::Test(_) => {}
         }
     }
 
-    fn note_reply(&mut self, call: &Call, action: &ServerAction) {
+    fn add_reply_clues(&mut self, call: &Call, action: &ServerAction) {
         let (Some(term), Some(at)) = (call.rpc.term(), call.delivered) else { return };
         let own = self.term_before(action.by, at);
         if own <= term {
@@ -57,7 +57,11 @@ impl FailedRun<'_> {
 
     /// Rules out N4 if the applied snapshot was still new when its handler took the lock. The
     /// server was then right to install it.
-    pub(super) fn note_new_snapshot(&mut self, trigger: Option<Trigger>, action: &ServerAction) {
+    pub(super) fn rule_out_old_snapshot(
+        &mut self,
+        trigger: Option<Trigger>,
+        action: &ServerAction,
+    ) {
         if let (Some(Trigger::Request(call)), ActionKind::DeliversSnapshot(index)) =
             (trigger, action.kind)
             && let Some(handler) = self.trace.calls[call].handler
@@ -69,7 +73,7 @@ impl FailedRun<'_> {
         }
     }
 
-    fn note_request(&mut self, call: &Call, action: &ServerAction) {
+    fn add_request_clues(&mut self, call: &Call, action: &ServerAction) {
         use Strength::{Sign, Strong};
         let (Some(term), Some(at)) = (call.rpc.term(), call.arrived) else { return };
         let own = self.term_before(action.by, at);
@@ -157,7 +161,7 @@ impl FailedRun<'_> {
     }
 
     /// Notes the clues in what `server` has applied since its restart.
-    pub(super) fn note_deliveries(&mut self, server: Party, violation: &Violation) {
+    pub(super) fn add_delivery_clues(&mut self, server: Party, violation: &Violation) {
         let name = self.name(server);
         let restart = self.last_restart(server);
         let is_delivery = |action: &&ServerAction| {
@@ -169,7 +173,7 @@ impl FailedRun<'_> {
         if S2.is_among(violation.breach.rules) && threads.clone().min() != threads.max() {
             self.advise(C3, ONE_APPLIER);
         }
-        self.note_snapshot_before_repetition(server, &deliveries);
+        self.add_snapshot_before_repetition(server, &deliveries);
         let has_got_one =
             |call: &Call| call.to == server && call.rpc.is_snapshot() && restart < call.arrived;
         if violation.breach == Breach::WRONG_SNAPSHOT
@@ -183,7 +187,7 @@ impl FailedRun<'_> {
     }
 
     /// Reports a snapshot of the service after which the applied index in `deliveries` went back.
-    fn note_snapshot_before_repetition(&mut self, server: Party, deliveries: &[&ServerAction]) {
+    fn add_snapshot_before_repetition(&mut self, server: Party, deliveries: &[&ServerAction]) {
         let [.., earlier, before, last] = deliveries else { return };
         let (ActionKind::Delivers(expected), ActionKind::Delivers(index)) =
             (before.kind, last.kind)
@@ -199,7 +203,7 @@ impl FailedRun<'_> {
         if index <= expected
             && let Some(save) = self.actions(server).rfind(is_of_service)
         {
-            self.tell_action(save);
+            self.add_action(save);
             let reason =
                 format!("the service of {} had just handed over a snapshot", self.name(server));
             // The Go runner also needs N9 among the suspects, to recognise a late snapshot as the
@@ -213,7 +217,7 @@ impl FailedRun<'_> {
     }
 
     /// Reports a race: another thread ran between two critical sections of one of `threads`.
-    pub(super) fn note_gaps(&mut self, server: Party, until: Duration, threads: &[u64]) {
+    pub(super) fn add_race(&mut self, server: Party, until: Duration, threads: &[u64]) {
         let trace = self.trace;
         let name = self.name(server);
         let is_recent = |at: Duration| at <= until && until <= at + RECENTLY;
@@ -238,7 +242,7 @@ impl FailedRun<'_> {
                     _ => L3,
                 };
                 self.clue(&[rule], Strength::Strong, &text);
-                self.tell(server, gap.at, text, Some(first));
+                self.add_sentence(server, gap.at, text, Some(first));
                 return;
             }
         }

@@ -9,7 +9,7 @@ use super::text::AT_ONCE;
 impl FailedRun<'_> {
     /// Reports a crash between two saves, if the submission always saves a snapshot and its Raft
     /// state separately.
-    pub(super) fn tell_split_save(&mut self, server: Party) {
+    pub(super) fn add_split_save(&mut self, server: Party) {
         let before_restart =
             self.actions(server).rev().skip_while(|it| it.kind != ActionKind::Restarts);
         let mut saves = before_restart.filter(|it| matches!(it.kind, ActionKind::Saves(_)));
@@ -35,12 +35,12 @@ impl FailedRun<'_> {
             return;
         }
         let Some((_, second)) = pairs.first() else { return };
-        self.tell_action(last);
+        self.add_action(last);
         let text = format!(
             "this code saves a snapshot and its state one after the other, and {} crashed in between",
             self.name(server)
         );
-        self.tell_timeless(server, text, second.context.and_then(|it| line_of(it.place)));
+        self.add_timeless_sentence(server, text, second.context.and_then(|it| line_of(it.place)));
         self.timeline.settle();
     }
 }

@@ -9,7 +9,7 @@ use crate::link::Harm;
 
 impl FailedRun<'_> {
     /// Notes which state the report lacks, and what a second replay should record.
-    pub(super) fn note_state_gaps(&mut self, harm: &Harm) {
+    pub(super) fn record_state_gaps(&mut self, harm: &Harm) {
         let Some(states) = &self.trace.states else { return };
         for (place, failures) in &states.failures {
             let why = if failures.contains(&Undescribed::Fails) {

@@ -40,12 +40,12 @@ impl<'a> FailedRun<'a> {
             wait.verb(),
             seconds(wait.since)
         );
-        self.tell_first(server, text, Some(line.clone()));
+        self.add_first_sentence(server, text, Some(line.clone()));
         if let Some(needed) = self.needed_thread(call) {
             // That thread has the bug, so its line is quoted first.
-            return self.tell_needed_thread(server, needed);
+            return self.add_needed_thread(server, needed);
         }
-        self.tell_other_waits(server, call);
+        self.add_other_waits(server, call);
         self.timeline.focus_on(Some(line));
     }
 
@@ -59,7 +59,7 @@ impl<'a> FailedRun<'a> {
         std::iter::successors(next(&waiting), next).take(self.failure.threads.len()).last()
     }
 
-    fn tell_needed_thread(&mut self, server: Party, needed: &ThreadReport) {
+    fn add_needed_thread(&mut self, server: Party, needed: &ThreadReport) {
         let Some(wait) = &needed.waits else { return };
         let text = format!(
             "it needs thread '{}', which {} since {}",
@@ -67,6 +67,6 @@ impl<'a> FailedRun<'a> {
             wait.verb(),
             seconds(wait.since)
         );
-        self.tell_final(server, text, line_of(wait.place));
+        self.add_final_sentence(server, text, line_of(wait.place));
     }
 }

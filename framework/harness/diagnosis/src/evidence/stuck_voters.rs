@@ -46,8 +46,8 @@ impl<'a> FailedRun<'a> {
                 self.name(refused.to),
                 self.name(leader)
             );
-            self.tell_exchange(&opening, refused);
-            self.note_stranger(refused, history);
+            self.add_exchange(&opening, refused);
+            self.add_stranger(refused, history);
             return;
         }
         let answer = self
@@ -56,10 +56,10 @@ impl<'a> FailedRun<'a> {
         let Some(answer) = answer.filter(|action| self.at < action.at + TIMEOUT_MAX) else {
             return;
         };
-        self.tell_action(answer);
+        self.add_action(answer);
         if let Some(step) = history.steps().last().filter(|it| 1 < it.voters.sets.len()) {
             let text = format!("the voters have been joint since {}", seconds(step.at));
-            self.tell_timeless(leader, text, None);
+            self.add_timeless_sentence(leader, text, None);
             self.advise(
                 J3,
                 "each leader that finds a committed joint configuration in its log appends the new configuration",
@@ -88,12 +88,12 @@ impl<'a> FailedRun<'a> {
             "in the last {}, {name} has asked {peers:?} for votes or pre-votes",
             span(TIMEOUT_MAX)
         );
-        self.tell_timeless(best.from, text, self.sending_line(best));
+        self.add_timeless_sentence(best.from, text, self.sending_line(best));
 
         if let Some(refused) = own.clone().rfind(|it| is_granted(it) == Some(false)) {
-            self.tell_exchange("the last refused request is", refused);
+            self.add_exchange("the last refused request is", refused);
             if !self.has_shown_newer_log(refused) {
-                self.note_stranger(refused, history);
+                self.add_stranger(refused, history);
             } else if asked.clone().all(|it| it.from != refused.to) {
                 let reason = format!(
                     "{} has shown a newer log, and has recently asked for no vote",
@@ -115,7 +115,7 @@ impl<'a> FailedRun<'a> {
             let text = format!(
                 "{name} asks server {newcomer} in vain, and the last applied configuration lacks server {newcomer}"
             );
-            self.tell_timeless(best.from, text, None);
+            self.add_timeless_sentence(best.from, text, None);
         } else if is_quorum(&friends, voters) {
             let reason = format!(
                 "{name} and those that said yes are {friends:?}, a quorum of {}",
@@ -123,7 +123,7 @@ impl<'a> FailedRun<'a> {
             );
             self.clue(&[J3], Strength::Sign, &reason);
             let line = granted.clone().next_back().map(|it| self.resuming_line(it));
-            self.tell_timeless(best.from, reason, line.unwrap_or_default());
+            self.add_timeless_sentence(best.from, reason, line.unwrap_or_default());
         }
     }
 
@@ -144,7 +144,7 @@ impl<'a> FailedRun<'a> {
 
     /// Adds a clue if the receiver of the `refused` request may consider itself or the sender a
     /// non-voter.
-    fn note_stranger(&mut self, refused: &Call, history: &VoterHistory) {
+    fn add_stranger(&mut self, refused: &Call, history: &VoterHistory) {
         let named = self.named_voters(refused.to).next_back().map(|(_, answer, _)| answer);
         let voters = named.map_or(history.at(0), |it| &it.voters);
         if let Some(stranger) =
@@ -176,5 +176,5 @@ fn is_granted(call: &Call) -> Option<bool> {
 /// The term and the index of the last entry of a candidate.
 fn log_end(request: &Call) -> [Option<u64>; 2] {
     [Field::LastLogTerm, Field::LastLogIndex]
-        .map(|field| Fields::of(&request.request).number(field))
+        .map(|field| Fields::parse(&request.request).number(field))
 }

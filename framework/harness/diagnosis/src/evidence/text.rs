@@ -71,12 +71,12 @@ impl FailedRun<'_> {
     }
 
     /// Adds a request and its reply to the trail. `opening` is the beginning of the sentence.
-    pub(super) fn tell_exchange(&mut self, opening: &str, call: &Call) {
+    pub(super) fn add_exchange(&mut self, opening: &str, call: &Call) {
         let request = call.describe_request();
         let text = format!("{opening} {request}, sent at {}", seconds(call.sent));
         // If a Raft request was answered, the line that sent it is not to blame.
         let line = if call.raft_reply().is_some() { None } else { self.sending_line(call) };
-        self.tell(call.from, call.sent, text, line);
+        self.add_sentence(call.from, call.sent, text, line);
         if let Some(at) = call.answered() {
             let server = self.name(call.to);
             let reply = call.describe_reply();
@@ -85,7 +85,7 @@ impl FailedRun<'_> {
             // Neither is the handler of a follower that accepted the entries, since the trail
             // follows their sender.
             let is_taken = call.rpc.last().is_some() && call.is_accepted();
-            self.tell(
+            self.add_sentence(
                 call.to,
                 at,
                 text,
@@ -95,12 +95,12 @@ impl FailedRun<'_> {
     }
 
     /// Adds the event that made a thread of `server` run to the trail.
-    pub(super) fn tell_trigger(&mut self, server: Party, trigger: Trigger) {
-        self.tell_trigger_at(server, trigger, None);
+    pub(super) fn add_trigger(&mut self, server: Party, trigger: Trigger) {
+        self.add_trigger_at(server, trigger, None);
     }
 
-    /// Like `tell_trigger`, but uses the line `other`, if given, instead of the trigger's own line.
-    pub(super) fn tell_trigger_at(&mut self, server: Party, trigger: Trigger, other: Option<Line>) {
+    /// Like `add_trigger`, but uses the line `other`, if given, instead of the trigger's own line.
+    pub(super) fn add_trigger_at(&mut self, server: Party, trigger: Trigger, other: Option<Line>) {
         let name = self.name(server);
         let (at, text, line) = match trigger {
             Trigger::Request(call) => {
@@ -126,7 +126,7 @@ impl FailedRun<'_> {
                         seconds(call.sent)
                     );
                     let line = other.unwrap_or_else(|| self.resuming_line(call));
-                    return self.tell(server, call.sent, text, line);
+                    return self.add_sentence(server, call.sent, text, line);
                 };
                 let reply = call.describe_reply();
                 let age = span(at - call.sent);
@@ -160,7 +160,7 @@ impl FailedRun<'_> {
             text += &format!(", and acted on it at {}", seconds(began));
             acted = began;
         }
-        self.tell(server, acted, text, other.unwrap_or(line));
+        self.add_sentence(server, acted, text, other.unwrap_or(line));
     }
 
     /// Whether all saves happen at one line. That line is then a shared helper, and reveals nothing
@@ -172,7 +172,7 @@ impl FailedRun<'_> {
         places.clone().min() == places.max()
     }
 
-    pub(super) fn tell_action(&mut self, action: &ServerAction) {
+    pub(super) fn add_action(&mut self, action: &ServerAction) {
         let mut line: Line = action.context.and_then(|context| line_of(context.place)).into();
         if matches!(action.kind, ActionKind::Saves(_)) && self.saves_at_one_line() {
             line = Line::default();
@@ -223,9 +223,9 @@ impl FailedRun<'_> {
                 let VotersAnswer { index, voters, .. } = &self.trace.voters[answer];
                 format!("named the voters {} for index {index}", in_words(voters))
             }
-            ActionKind::Restarts => return self.tell_restart(action.by, action.at, None),
+            ActionKind::Restarts => return self.add_restart(action.by, action.at, None),
         };
         let text = format!("at {}, {} {text}", seconds(action.at), self.name(action.by));
-        self.tell(action.by, action.at, text, line);
+        self.add_sentence(action.by, action.at, text, line);
     }
 }

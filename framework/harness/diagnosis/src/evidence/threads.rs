@@ -37,7 +37,7 @@ impl<'a> FailedRun<'a> {
     /// Reports the first thread of `make` that has ended on a running server. Other threads often
     /// end because of the first, when their channel closes. The server that shows the violation,
     /// the `actor`, comes before the others.
-    pub(super) fn tell_ended_thread(&mut self, actor: Option<Party>) {
+    pub(super) fn add_ended_thread(&mut self, actor: Option<Party>) {
         let mut ended = Vec::new();
         for members in &self.findings.groups {
             for server in self.servers(members.group).into_iter().filter(|it| self.is_serving(*it))
@@ -59,7 +59,7 @@ impl<'a> FailedRun<'a> {
             self.name(server),
             seconds(at)
         );
-        self.tell_final(server, text, line_of(place));
+        self.add_final_sentence(server, text, line_of(place));
         self.blame_line(
             "THREAD_ENDED",
             "if that thread must run as long as its server, look for a `return`, `break` or `?` that ends its loop",
@@ -67,7 +67,7 @@ impl<'a> FailedRun<'a> {
     }
 
     /// Reports a thread that holds a lock that others need, and has ended or is in a busy loop.
-    pub(super) fn tell_lost_lock(&mut self) {
+    pub(super) fn add_lost_lock(&mut self) {
         let threads = &self.failure.threads;
         let needed =
             || threads.iter().flat_map(|thread| &thread.waits).flat_map(|wait| &wait.needs_threads);
@@ -82,7 +82,7 @@ impl<'a> FailedRun<'a> {
             let verb = wait.verb();
             let text =
                 format!("thread '{name}' of {machine} holds a lock that another needs, and {verb}");
-            self.tell_final(Party::Test, text, line_of(wait.place));
+            self.add_final_sentence(Party::Test, text, line_of(wait.place));
         }
     }
 
@@ -96,19 +96,20 @@ impl<'a> FailedRun<'a> {
 
     /// Reports where the threads of `make` have long been waiting on a server that does not answer
     /// a client.
-    pub(super) fn tell_idle_threads(&mut self, server: Party) {
-        let of_make: Vec<u64> = self.threads_of_make(server).map(|(number, _)| number).collect();
+    pub(super) fn add_idle_threads(&mut self, server: Party) {
+        let make_threads: Vec<u64> =
+            self.threads_of_make(server).map(|(number, _)| number).collect();
         let mut idle = self.waiting_threads(server);
         idle.retain(|it| {
-            of_make.contains(&it.number)
+            make_threads.contains(&it.number)
                 && it.waits.as_ref().is_some_and(|wait| wait.since + LONG < self.at)
         });
-        self.tell_waits_of(server, &idle);
+        self.add_waits_of(server, &idle);
     }
 
     /// Reports how the last wait of the handler of `call` ended. In a service, this leads into the
     /// apply loop.
-    pub(super) fn tell_end_of_wait(&mut self, call: &Call) {
+    pub(super) fn add_end_of_wait(&mut self, call: &Call) {
         let threads = &self.trace.threads.all;
         let name = self.name(call.to);
         match call.handler.and_then(|it| threads.get(&it)?.wait_end) {
@@ -122,12 +123,12 @@ impl<'a> FailedRun<'a> {
                 // decides, not the time.
                 let section = self.section_of_step(waker, at, waker.section_count);
                 let line = self.line_in(section, Line::passed(line_of(waker.place)));
-                self.tell(call.to, at, text, line);
+                self.add_sentence(call.to, at, text, line);
             }
             Some(WaitEnd::Timeout(place, length)) => {
                 let text =
                     format!("a wait of its handler on {name} ran out after {}", span(length));
-                self.tell_timeless(call.to, text, line_of(place));
+                self.add_timeless_sentence(call.to, text, line_of(place));
             }
             None => {}
         }
@@ -135,7 +136,7 @@ impl<'a> FailedRun<'a> {
 
     /// If the failure depends on an unusual parameter, reports the timeouts that expire only with
     /// that value.
-    pub(super) fn tell_exceeded_timeouts(&mut self) {
+    pub(super) fn add_exceeded_timeouts(&mut self) {
         let Some(passed) = &self.trace.timeouts_if_passed else { return };
         for (place, here, there) in self.trace.threads.timeouts.unlike(passed) {
             let Some(line) = line_of(place) else { continue };
@@ -147,24 +148,24 @@ impl<'a> FailedRun<'a> {
                 there.timeout_count,
                 there.count
             );
-            self.tell_final(Party::Test, text, Some(line));
+            self.add_final_sentence(Party::Test, text, Some(line));
         }
     }
 
     /// Reports where the threads of `party` wait. A party that does nothing has few threads.
-    pub(super) fn tell_waits(&mut self, party: Party) {
-        self.tell_waits_of(party, &self.waiting_threads(party));
+    pub(super) fn add_waits(&mut self, party: Party) {
+        self.add_waits_of(party, &self.waiting_threads(party));
     }
 
-    /// Like `tell_waits`, but leaves out the threads that wait at the same line as `known`.
-    pub(super) fn tell_other_waits(&mut self, party: Party, known: &ThreadReport) {
+    /// Like `add_waits`, but leaves out the threads that wait at the same line as `known`.
+    pub(super) fn add_other_waits(&mut self, party: Party, known: &ThreadReport) {
         let place = |thread: &ThreadReport| thread.waits.as_ref().map(|wait| wait.place);
         let mut threads = self.waiting_threads(party);
         threads.retain(|thread| place(thread) != place(known));
-        self.tell_waits_of(party, &threads);
+        self.add_waits_of(party, &threads);
     }
 
-    fn tell_waits_of(&mut self, party: Party, threads: &[&ThreadReport]) {
+    fn add_waits_of(&mut self, party: Party, threads: &[&ThreadReport]) {
         const THREADS_MAX: usize = 3;
         let mut places = Vec::new();
         // A thread that sleeps or waits for a notification or a message may just be idle. Any other
@@ -190,7 +191,7 @@ impl<'a> FailedRun<'a> {
                     thread.name,
                     self.name(party)
                 );
-                self.tell_final(party, text, line_of(wait.place));
+                self.add_final_sentence(party, text, line_of(wait.place));
             }
         }
         if let Some(blocked) = threads.first().filter(|thread| !is_idle(thread)) {

@@ -26,7 +26,7 @@ impl FailedRun<'_> {
             return;
         };
         if let Some(sender) = largest.sender {
-            self.tell_trigger(largest.from, sender.trigger);
+            self.add_trigger(largest.from, sender.trigger);
         }
         let time = span(calls[0].sent.saturating_sub(calls[calls.len() - 1].sent));
         let text = format!(
@@ -34,7 +34,7 @@ impl FailedRun<'_> {
             calls.len(),
             recent.len()
         );
-        self.tell_exchange("a large one of the last requests is", largest);
-        self.tell_timeless(largest.from, text, self.sending_line(largest));
+        self.add_exchange("a large one of the last requests is", largest);
+        self.add_timeless_sentence(largest.from, text, self.sending_line(largest));
     }
 }

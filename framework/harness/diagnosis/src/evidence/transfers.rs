@@ -19,13 +19,17 @@ impl FailedRun<'_> {
         let Some((asked, target)) = self.trace.actions.iter().rev().find_map(with_target) else {
             return;
         };
-        self.tell_transfer(&asked);
+        self.add_transfer(&asked);
         let leader = asked.by;
         let name = self.name(target);
         let accepted_count = self.accepted_since(&asked);
         if 0 < accepted_count {
             let commands = counted(accepted_count, "command", "commands");
-            self.tell_timeless(leader, format!("it has accepted {commands} since then"), None);
+            self.add_timeless_sentence(
+                leader,
+                format!("it has accepted {commands} since then"),
+                None,
+            );
         }
         if self.calls().all(|it| !it.rpc.is_vote()) {
             return; // The submission's vote requests cannot be read.
@@ -37,7 +41,7 @@ impl FailedRun<'_> {
                 |it: &&Call| it.from == leader && it.to == target && asked.at <= it.sent;
             let last = self.calls().filter(is_to_target).max_by_key(|it| it.rpc == Rpc::Other);
             if let Some(last) = last {
-                self.tell_exchange(
+                self.add_exchange(
                     &format!("{name} has asked for no vote since; one request to it is"),
                     last,
                 );
@@ -46,23 +50,23 @@ impl FailedRun<'_> {
         };
         if let Some(sender) = first.sender {
             if let Trigger::Request(order) = sender.trigger {
-                self.tell_order(&self.trace.calls[order]);
+                self.add_order(&self.trace.calls[order]);
             }
-            self.tell_trigger(target, sender.trigger);
+            self.add_trigger(target, sender.trigger);
         }
         if first.rpc == Rpc::PreVote {
             let text = format!("at {}, {name} began with a pre-vote", seconds(first.sent));
-            self.tell(target, first.sent, text, self.sending_line(first));
+            self.add_sentence(target, first.sent, text, self.sending_line(first));
         } else if let Some(refused) =
             later.find(|it| it.rpc == first.rpc && it.reply.is_some() && !it.is_accepted())
         {
-            self.tell_exchange(&format!("the first refused request of {name} is"), refused);
+            self.add_exchange(&format!("the first refused request of {name} is"), refused);
         }
     }
 
     /// Reports it if the leader sent `order`, its request to start an election, before the target
     /// had acknowledged the leader's last command.
-    fn tell_order(&mut self, order: &Call) {
+    fn add_order(&mut self, order: &Call) {
         let accepted = self.actions(order.from).rev().find_map(|action| match action.kind {
             ActionKind::Accepts(index) if action.at <= order.sent => Some(index),
             _ => None,
@@ -82,7 +86,7 @@ impl FailedRun<'_> {
                 order.method,
                 self.name(order.to)
             );
-            self.tell(order.from, order.sent, text, self.sending_line(order));
+            self.add_sentence(order.from, order.sent, text, self.sending_line(order));
         }
     }
 
@@ -100,23 +104,23 @@ impl FailedRun<'_> {
         else {
             return false;
         };
-        self.tell_transfer(asked);
+        self.add_transfer(asked);
         let text = format!(
             "{} still sends as a leader, and has accepted no command since that call",
             self.name(leader)
         );
-        self.tell_timeless(leader, text, None);
+        self.add_timeless_sentence(leader, text, None);
         true
     }
 
-    fn tell_transfer(&mut self, asked: &ServerAction) {
+    fn add_transfer(&mut self, asked: &ServerAction) {
         let line = asked.context.and_then(|it| self.trace.line_of_thread(it.thread));
         let text = format!(
             "at {}, the test called `transfer_leadership` of {}",
             seconds(asked.at),
             self.name(asked.by)
         );
-        self.tell(asked.by, asked.at, text, Line::passed(line));
+        self.add_sentence(asked.by, asked.at, text, Line::passed(line));
     }
 
     fn accepted_since(&self, asked: &ServerAction) -> usize {

@@ -43,14 +43,14 @@ impl<'a> FailedRun<'a> {
                 .max_by_key(|it| it.delivered)
                 .map(|it| self.resuming_line(it))
                 .unwrap_or_default();
-            return self.tell_timeless(server, text, line);
+            return self.add_timeless_sentence(server, text, line);
         }
         let has_another = |vote: &&&Call| {
             let others = all.iter().filter(|other| **other != server);
             others.flat_map(|other| self.votes_for(*other, term)).any(|other| other.to == vote.to)
         };
         if let Some(vote) = votes.iter().find(has_another) {
-            self.tell_exchange(
+            self.add_exchange(
                 &format!("{} has voted for both; one request is", self.name(vote.to)),
                 vote,
             );
@@ -74,6 +74,6 @@ impl<'a> FailedRun<'a> {
     pub(super) fn explain_missing_entry(&mut self, server: Party, term: u64) {
         let name = self.name(server);
         let Some(vote) = self.votes_for(server, term).pop() else { return };
-        self.tell_exchange(&format!("{name} got a vote for"), vote);
+        self.add_exchange(&format!("{name} got a vote for"), vote);
     }
 }

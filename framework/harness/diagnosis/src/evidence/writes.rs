@@ -51,7 +51,7 @@ impl<'a> FailedRun<'a> {
         let committed: Vec<Logged<'_>> =
             copies.iter().copied().filter(|it| it.is_committed).collect();
         let is_doubled = violation.breach == Breach::APPLIED_TWICE;
-        self.tell_write(write);
+        self.add_write(write);
         match committed[..] {
             [] => self.explain_uncommitted_write(write, &copies),
             [first, .., last] if is_doubled => self.explain_repetition(write, first, last),
@@ -59,7 +59,7 @@ impl<'a> FailedRun<'a> {
                 // A copy that came after the answer cannot be the one that took effect.
                 let in_time = committed.iter().rfind(|it| Some(it.entry.at) <= write.returned);
                 let last = in_time.copied().unwrap_or(first);
-                self.tell_copy("the write is committed", last);
+                self.add_copy("the write is committed", last);
                 if is_doubled || !self.explain_overwriting(&writes, write, last) {
                     self.explain_later_events(write, last, read, violation.breach);
                 }
@@ -95,14 +95,14 @@ impl<'a> FailedRun<'a> {
                 if self.trace.operations.iter().any(is_later) {
                     text += "; that client had begun a later operation";
                 }
-                return self.tell(call.to, arrived, text, None);
+                return self.add_sentence(call.to, arrived, text, None);
             }
         }
     }
 
     /// Adds a clue if several requests for the duplicated write have arrived. This is the fallback
     /// if the log cannot be read.
-    pub(super) fn note_retries(&mut self, violation: &Violation) {
+    pub(super) fn add_retries(&mut self, violation: &Violation) {
         let is_doubled =
             |it: &&Operation| written(it).is_some_and(|(_, text)| Some(text) == violation.write());
         if violation.breach == Breach::APPLIED_TWICE
@@ -143,7 +143,7 @@ impl<'a> FailedRun<'a> {
         copies
     }
 
-    fn tell_write(&mut self, write: &Operation) {
+    fn add_write(&mut self, write: &Operation) {
         let count = self.calls_of(write).iter().filter(|call| !call.is_copy()).count();
         let end = write
             .returned
@@ -155,10 +155,10 @@ impl<'a> FailedRun<'a> {
             seconds(write.called),
             counted(count, "request", "requests")
         );
-        self.tell(Party::Client(write.client), write.called, text, None);
+        self.add_sentence(Party::Client(write.client), write.called, text, None);
     }
 
-    fn tell_copy(&mut self, opening: &str, copy: Logged<'_>) {
+    fn add_copy(&mut self, opening: &str, copy: Logged<'_>) {
         let SentEntry { at, by, .. } = copy.entry;
         let index = copy.index;
         let text = format!(
@@ -166,14 +166,14 @@ impl<'a> FailedRun<'a> {
             self.name(*by),
             seconds(*at)
         );
-        self.tell(*by, *at, text, None);
+        self.add_sentence(*by, *at, text, None);
     }
 
     /// Explains a write that the clerk has returned from, although no committed entry contains it.
     fn explain_uncommitted_write(&mut self, write: &Operation, copies: &[Logged<'_>]) {
         match copies.last() {
-            Some(copy) => self.tell_copy("no message shows a commit of the write; it was", *copy),
-            None => self.tell_timeless(
+            Some(copy) => self.add_copy("no message shows a commit of the write; it was", *copy),
+            None => self.add_timeless_sentence(
                 Party::Test,
                 "no entry in the messages shows its key and value".to_owned(),
                 None,
@@ -181,17 +181,17 @@ impl<'a> FailedRun<'a> {
         }
         let calls = self.calls_of(write);
         let Some(last) = calls.iter().rfind(|call| !call.is_copy()) else { return };
-        self.tell_exchange("the clerk returned after", last);
-        self.tell_end_of_wait(last);
+        self.add_exchange("the clerk returned after", last);
+        self.add_end_of_wait(last);
         if last.delivered.is_some() {
-            self.note_giving_up(&calls);
+            self.add_giving_up(&calls);
         }
     }
 
     /// Explains a write that was committed twice, and took effect twice.
     fn explain_repetition(&mut self, write: &Operation, first: Logged<'_>, last: Logged<'_>) {
-        self.tell_copy("the repeated write is committed", first);
-        self.tell_copy("the repeated write is committed again", last);
+        self.add_copy("the repeated write is committed", first);
+        self.add_copy("the repeated write is committed again", last);
         let calls = self.calls_of(write);
         let is_sharded = !self.trace.configs.is_empty();
         let to_groups: Vec<&&Call> =
@@ -204,8 +204,8 @@ impl<'a> FailedRun<'a> {
                 rule,
                 "give an operation its number once, and send that number in each try",
             );
-            self.tell_exchange("the clerk first sent", to_groups[0]);
-            return self.tell_exchange("later, the clerk sent", other);
+            self.add_exchange("the clerk first sent", to_groups[0]);
+            return self.add_exchange("later, the clerk sent", other);
         }
         let between = |at: Duration| first.entry.at < at && at < last.entry.at;
         let is_later = |it: &&Operation| it.client == write.client && between(it.called);
@@ -219,15 +219,15 @@ impl<'a> FailedRun<'a> {
                           its last one; keep these numbers with the values";
             self.advise(K3, advice);
         }
-        self.tell_timeless(Party::Client(write.client), text.clone(), None);
+        self.add_timeless_sentence(Party::Client(write.client), text.clone(), None);
         let has_brought_it = |call: &&&Call| {
             call.to == last.entry.by && call.arrived.is_some_and(|at| at <= last.entry.at)
         };
         if let Some(call) = calls.iter().filter(has_brought_it).max_by_key(|call| call.arrived) {
-            self.tell_end_of_wait(call);
+            self.add_end_of_wait(call);
         }
         // A snapshot or a move can lose the request table that would have detected the duplicate.
-        let is_restored = self.tell_restore(last.group, first.entry.at..last.entry.at);
+        let is_restored = self.add_restore(last.group, first.entry.at..last.entry.at);
         let moves = self.moves();
         let arrival = moves.iter().rfind(|it| it.to == last.group && it.at < last.entry.at);
         if first.group != last.group {
@@ -238,7 +238,7 @@ impl<'a> FailedRun<'a> {
                 "configuration {} moved a shard to that group between these two entries",
                 step.number
             );
-            self.tell(Party::Test, step.at, moved, None);
+            self.add_sentence(Party::Test, step.at, moved, None);
         } else {
             let strength =
                 if is_sharded && is_restored { Strength::Sign } else { Strength::Strong };
@@ -273,7 +273,7 @@ impl<'a> FailedRun<'a> {
                 self.explain_old_shard(copy, last);
                 return true;
             } else if is_put {
-                self.tell_write(old);
+                self.add_write(old);
                 self.explain_repetition(old, first, last);
                 return true;
             }
@@ -283,7 +283,7 @@ impl<'a> FailedRun<'a> {
 
     /// Explains a write that was overwritten by an older copy of its shard.
     fn explain_old_shard(&mut self, write: Logged<'_>, shard: Logged<'_>) {
-        self.tell_copy("an earlier value of the key, without that write, is committed", shard);
+        self.add_copy("an earlier value of the key, without that write, is committed", shard);
         let name = self.group_name(shard.group);
         if write.group == shard.group {
             self.clue(
@@ -298,7 +298,7 @@ impl<'a> FailedRun<'a> {
                 && call.arrived.is_some_and(|at| at <= shard.entry.at)
         };
         if let Some(call) = self.calls().filter(is_transfer).max_by_key(|call| call.arrived) {
-            self.tell_exchange("another group called with", call);
+            self.add_exchange("another group called with", call);
         }
     }
 }

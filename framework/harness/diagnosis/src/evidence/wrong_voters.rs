@@ -22,7 +22,7 @@ impl<'a> FailedRun<'a> {
             }
             (None, Act::Applied { index, .. }) => self.explain_lone_commit(group, index),
             (None, _) => {
-                self.action_of(server, act).into_iter().for_each(|action| self.tell_action(action))
+                self.action_of(server, act).into_iter().for_each(|action| self.add_action(action))
             }
         }
     }
@@ -60,7 +60,7 @@ impl<'a> FailedRun<'a> {
             .min_by_key(|(action, ..)| action.at);
         let name = self.name(server);
         if let Some((first, ..)) = other {
-            self.tell_action(first);
+            self.add_action(first);
         }
         match asked_for {
             AskedFor::OwnSnapshot => {
@@ -68,13 +68,13 @@ impl<'a> FailedRun<'a> {
                     .actions(server)
                     .rfind(|it| it.kind == ActionKind::Saves(SaveChange::Snapshot))
                 {
-                    self.tell_action(save);
+                    self.add_action(save);
                 }
                 let text = format!("the answer of {name} changed when its service made a snapshot");
-                self.tell_timeless(server, text, None);
+                self.add_timeless_sentence(server, text, None);
             }
             AskedFor::Snapshot => {
-                self.tell_last_reset(server);
+                self.add_last_reset(server);
                 self.clue(
                     &[J4],
                     Strength::Strong,
@@ -82,23 +82,23 @@ impl<'a> FailedRun<'a> {
                 );
             }
             AskedFor::Entry { has_command } => {
-                self.tell_last_reset(server);
+                self.add_last_reset(server);
                 if has_command || other.is_some() {
                     let reason = format!("{name} named these voters for an entry of its log");
                     self.clue(&[J3], Strength::Sign, &reason);
                 } else if let Some((target, _)) = self.last_target(server)
                     && self.last_restart(server) < Some(target.at)
                 {
-                    self.tell_action(target);
+                    self.add_action(target);
                 }
             }
         }
-        self.tell_action(action);
+        self.add_action(action);
     }
 
     /// Reports the last event after which `server` had to recompute its voters: a restart, a
     /// leader's snapshot, or entries that replace some of its own.
-    fn tell_last_reset(&mut self, server: Party) {
+    fn add_last_reset(&mut self, server: Party) {
         let replaces_own_entry = |call: &Call| {
             let Rpc::Append { term, prev, last, .. } = call.rpc else { return false };
             let Some(group) = server.group() else { return false };
@@ -119,25 +119,25 @@ impl<'a> FailedRun<'a> {
             };
         let Some(reset) = self.actions(server).rfind(is_reset) else { return };
         if let Some(context) = reset.context {
-            self.tell_trigger(server, context.trigger);
+            self.add_trigger(server, context.trigger);
         }
         if reset.kind == ActionKind::Saves(SaveChange::Snapshot) {
             let reason =
                 format!("{} installed a snapshot at {}", self.name(server), seconds(reset.at));
             self.clue(&[J4], Strength::Sign, &reason);
         }
-        self.tell_action(reset);
+        self.add_action(reset);
     }
 
     /// Explains how `server` won `term`, which it should not have.
     pub(super) fn explain_won_election(&mut self, server: Party, term: u64) {
         let name = self.name(server);
-        self.tell_last_reset(server);
+        self.add_last_reset(server);
         let votes = self.votes_for(server, term);
         if let Some(last) = votes.iter().max_by_key(|it| it.delivered) {
             let peers = numbers(votes.iter().map(|it| it.to));
             let text = format!("{name} got votes in term {term} from {peers:?}");
-            self.tell_timeless(server, text, self.resuming_line(last));
+            self.add_timeless_sentence(server, text, self.resuming_line(last));
         }
     }
 
@@ -151,7 +151,7 @@ impl<'a> FailedRun<'a> {
         let leader = start.by;
         let name = self.name(start.by);
         if let Some((target, _)) = self.last_target(leader) {
-            self.tell_action(target);
+            self.add_action(target);
         }
         let acknowledges = |it: &&Call| {
             it.from == leader
@@ -160,12 +160,12 @@ impl<'a> FailedRun<'a> {
                 && it.is_accepted()
         };
         let applied = self.actions(leader).rfind(|it| it.kind == ActionKind::Delivers(index));
-        self.tell_action(start);
-        self.tell_step(leader, applied.and_then(|it| Some(it.context?.trigger)), applied);
+        self.add_action(start);
+        self.add_step(leader, applied.and_then(|it| Some(it.context?.trigger)), applied);
         let peers = numbers(self.calls().filter(acknowledges).map(|it| it.to));
         if let Some(first) = self.calls().find(acknowledges) {
             let text = format!("{name} got acknowledgements of index {index} from {peers:?}");
-            self.tell_timeless(leader, text, self.resuming_line(first));
+            self.add_timeless_sentence(leader, text, self.resuming_line(first));
         }
         let voters = members(history.at(index));
         if voters.is_disjoint(&numbers([leader])) {
@@ -175,7 +175,7 @@ impl<'a> FailedRun<'a> {
 
     /// Reports a recent configuration change that its leader sent too early, as the commit index in
     /// the request shows.
-    pub(super) fn note_early_steps(&mut self, group: GroupIndex) {
+    pub(super) fn add_early_steps(&mut self, group: GroupIndex) {
         const RECENT_COUNT: usize = 3;
         let Some(history) = self.findings.voters.get(&group) else { return };
         for (place, step) in history.steps().iter().enumerate().rev().take(RECENT_COUNT) {
@@ -206,7 +206,7 @@ impl<'a> FailedRun<'a> {
                 "at {at}, {name} sent the configuration change at index {index} with commit index {commit}; {fact}"
             );
             self.clue(&[rule], Strength::Strong, &text);
-            return self.tell(call.from, call.sent, text, None);
+            return self.add_sentence(call.from, call.sent, text, None);
         }
     }
 

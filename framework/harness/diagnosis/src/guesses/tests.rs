@@ -4,13 +4,14 @@ use std::time::Duration;
 
 use lab_cluster::Findings;
 use lab_rules::Act;
-use labrt_host::{Failure, FailureKind};
+use labrt_host::{RunError, RunErrorKind};
 
 use super::*;
-use crate::aim::Aim;
+use crate::purpose::TestPurpose;
 use crate::rule_id::RuleId::*;
 
-const CLASSIC: Aim = Aim { title: "a classic test", rules: &["C2"], is_aimed: false };
+const CLASSIC: TestPurpose =
+    TestPurpose { title: "a classic test", rules: &["C2"], is_targeted: false };
 
 fn violation(breach: Breach) -> Violation {
     Violation::new(breach, "", "")
@@ -24,17 +25,17 @@ fn findings(earlier: &[Breach], last: Violation) -> Findings {
     findings
 }
 
-fn targeting(rules: &'static [&'static str]) -> Aim {
-    Aim { title: "a targeted test", rules, is_aimed: true }
+fn targeting(rules: &'static [&'static str]) -> TestPurpose {
+    TestPurpose { title: "a targeted test", rules, is_targeted: true }
 }
 
-fn diagnose(failure: &Failure, findings: &Findings, test: Aim) -> Diagnosis {
-    Diagnosis::of(&Run { failure, runtime_warnings: &[], findings, test, trace: None })
+fn diagnose(failure: &RunError, findings: &Findings, test: TestPurpose) -> Diagnosis {
+    Diagnosis::new(&Run { failure, runtime_warnings: &[], findings, test, trace: None })
 }
 
 /// The origin, the proven rule, and the guesses.
-fn causes(findings: &Findings, test: Aim) -> (Option<Breach>, Option<RuleId>, Vec<RuleId>) {
-    let Diagnosis { origin, proven, guesses, .. } = diagnose(&Failure::default(), findings, test);
+fn causes(findings: &Findings, test: TestPurpose) -> (Option<Breach>, Option<RuleId>, Vec<RuleId>) {
+    let Diagnosis { origin, proven, guesses, .. } = diagnose(&RunError::default(), findings, test);
     (origin, proven, guesses.iter().map(|it| it.rule).collect())
 }
 
@@ -42,7 +43,7 @@ fn causes(findings: &Findings, test: Aim) -> (Option<Breach>, Option<RuleId>, Ve
 fn a_proven_rule_is_no_guess_and_gets_the_hint() {
     let findings = findings(&[], violation(Breach::TWO_VOTES));
     assert_eq!(causes(&findings, targeting(&["E8"])), (None, Some(E5), vec![E8]));
-    let hint = diagnose(&Failure::default(), &findings, targeting(&["E8"])).hint;
+    let hint = diagnose(&RunError::default(), &findings, targeting(&["E8"])).hint;
     assert_eq!(hint.and_then(|it| it.rule).as_deref(), Some("E5"));
 }
 
@@ -89,7 +90,7 @@ fn an_earlier_violation_with_a_common_rule_comes_first_unless_it_is_frequent() {
     let earlier = [Breach::TWO_VOTES, Breach::COMMIT_OF_OLD_TERM];
     let mut findings = findings(&earlier, violation(Breach::DIFFERENT_COMMANDS));
     assert_eq!(causes(&findings, CLASSIC), (Some(Breach::COMMIT_OF_OLD_TERM), Some(C1), vec![]));
-    findings.frequent_hazards.push(Breach::COMMIT_OF_OLD_TERM);
+    findings.frequent_latent.push(Breach::COMMIT_OF_OLD_TERM);
     assert_eq!(causes(&findings, CLASSIC), (None, None, vec![E5]), "the first is only a guess");
 }
 
@@ -130,10 +131,10 @@ fn only_an_earlier_step_of_the_same_server_comes_before_a_proof() {
 
 #[test]
 fn a_latent_violation_comes_before_the_rule_of_an_assertion() {
-    let panic = Failure {
-        kind: FailureKind::Panic,
+    let panic = RunError {
+        kind: RunErrorKind::Panic,
         message: "C5: too far".to_owned(),
-        ..Failure::default()
+        ..RunError::default()
     };
     let mut findings = Findings::default();
     assert_eq!(diagnose(&panic, &findings, CLASSIC).proven, Some(C5));
@@ -146,7 +147,7 @@ fn a_latent_violation_comes_before_the_rule_of_an_assertion() {
 fn only_an_assertion_of_a_rule_follows_from_the_violation_of_another_server() {
     let origin = |message: &str| {
         let message = message.to_owned();
-        let panic = Failure { kind: FailureKind::Panic, message, ..Failure::default() };
+        let panic = RunError { kind: RunErrorKind::Panic, message, ..RunError::default() };
         let mut findings = Findings::default();
         findings.warnings.push(violation(Breach::COMMIT_OF_OLD_TERM).by(Act::Now(2)));
         diagnose(&panic, &findings, targeting(&["C1"])).origin

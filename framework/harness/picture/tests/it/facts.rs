@@ -26,9 +26,13 @@ fn a_crash_is_that_of_the_server_in_its_own_group() {
 
 #[test]
 fn a_time_leads_to_a_step_of_the_server_or_of_the_client() {
-    let of_client = |client| Event { client: Some(client), ..event(5_000, 6, Kind::Step) };
-    let events =
-        vec![event(5_000, 0, Kind::Step), event(5_000, 0, Kind::Fault), of_client(4), of_client(2)];
+    let client_event = |client| Event { client: Some(client), ..event(5_000, 6, Kind::Step) };
+    let events = vec![
+        event(5_000, 0, Kind::Step),
+        event(5_000, 0, Kind::Fault),
+        client_event(4),
+        client_event(2),
+    ];
     let at = Fact { at_us: Some(5_400), ..Fact::default() };
     assert_eq!(
         named(events.clone(), Fact { server: Some(0), ..at.clone() }),

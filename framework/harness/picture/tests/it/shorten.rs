@@ -39,9 +39,9 @@ fn old_events_are_removed_and_their_changes_stay() {
 
 #[test]
 fn a_flood_of_quiet_events_leaves_the_last_steps() {
-    let of_kind = |at, kind| Event { kind, ..event(at, &at.to_string(), Change::default()) };
-    let steps = (0..500).map(|at| of_kind(at, Kind::Step));
-    let flood = (500..10_000).map(|at| of_kind(at, Kind::Quiet));
+    let event_with = |at, kind| Event { kind, ..event(at, &at.to_string(), Change::default()) };
+    let steps = (0..500).map(|at| event_with(at, Kind::Step));
+    let flood = (500..10_000).map(|at| event_with(at, Kind::Quiet));
     let events = steps.chain(flood).collect();
     let mut picture = Picture { servers: 1, events, ..Picture::default() };
     picture.shorten();

@@ -94,10 +94,10 @@ fn the_last_lines_are_shown_and_the_others_counted() {
 #[test]
 fn filters_keep_what_they_name_and_the_failure() {
     let shown = |view: View| trace(&picture(3), &View { width: 80, ..view });
-    let of_server = shown(View { server: Some(1), ..View::default() });
-    assert!(of_server.contains("votes") && !of_server.contains("leads"), "{of_server}");
-    let of_term = shown(View { term: Some(2), ..View::default() });
-    assert!(!of_term.contains("votes") && of_term.contains("applied nothing"), "{of_term}");
+    let server_view = shown(View { server: Some(1), ..View::default() });
+    assert!(server_view.contains("votes") && !server_view.contains("leads"), "{server_view}");
+    let term_view = shown(View { term: Some(2), ..View::default() });
+    assert!(!term_view.contains("votes") && term_view.contains("applied nothing"), "{term_view}");
     let every = shown(View { every_message: true, ..View::default() });
     assert!(every.contains("heartbeat"), "{every}");
     let colored = shown(View { is_colored: true, ..View::default() });

@@ -12,7 +12,7 @@ use super::lasting::OUTAGE_MAX;
 use super::limits::{has_budget, patience, set_latency};
 use super::steps::say;
 use super::subject::{Clerk, Request, Subject, Work};
-use super::trial::Trial;
+use super::trial::TrialKind;
 use crate::Features;
 use crate::draw::{Random, millis_up_to, pick};
 
@@ -23,11 +23,11 @@ const REQUESTS_MAX: u64 = 1200;
 
 /// Runs one trial of a shard controller.
 pub fn run_controller(lab: &Lab) {
-    run_controller_as(lab, Trial::draw(lab));
+    run_controller_as(lab, TrialKind::draw(lab));
 }
 
 /// Runs one trial of a shard controller, of the given kind.
-pub fn run_controller_as(lab: &Lab, trial: Trial) {
+pub fn run_controller_as(lab: &Lab, trial: TrialKind) {
     let cluster = lab.ctrler_cluster(trial.size(lab, &SERVERS) as usize, Net::Reliable);
     set_latency(lab);
     trial.size(lab, &MEMBERS);

@@ -35,4 +35,4 @@ pub use service::{run_service, run_service_as};
 pub use shard_trial::{run_shards, run_shards_as};
 #[doc(hidden)]
 pub use steps::repeat_old_requests;
-pub use trial::Trial;
+pub use trial::TrialKind;

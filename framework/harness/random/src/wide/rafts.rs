@@ -19,7 +19,7 @@ use super::interlude::Interlude;
 use super::limits::{self, draw_count, dwell, has_budget, has_large_requests, set_latency};
 use super::steps::{leader_of, say};
 use super::subject::{Clerk, Request, Subject, Work};
-use super::trial::Trial;
+use super::trial::TrialKind;
 use crate::Features;
 use crate::draw::{Random, millis_up_to, pick};
 use crate::logs::{LogLoad, check_raft_logs};
@@ -32,11 +32,11 @@ const LARGE_COMMANDS_MAX: u32 = 1;
 
 /// Runs one trial of a cluster of Rafts.
 pub fn run_rafts(lab: &Lab) {
-    run_rafts_as(lab, Trial::draw(lab));
+    run_rafts_as(lab, TrialKind::draw(lab));
 }
 
 /// Runs one trial of a cluster of Rafts, of the given kind.
-pub fn run_rafts_as(lab: &Lab, trial: Trial) {
+pub fn run_rafts_as(lab: &Lab, trial: TrialKind) {
     RaftSubject::draw(lab, trial).play(lab, trial, &mut |_, _, _| {});
 }
 
@@ -54,7 +54,7 @@ pub struct RaftSubject {
 
 impl RaftSubject {
     /// Starts a cluster with drawn parameters.
-    pub fn draw(lab: &Lab, trial: Trial) -> Self {
+    pub fn draw(lab: &Lab, trial: TrialKind) -> Self {
         Self::draw_with(lab, trial, |servers, snapshots| {
             lab.cluster_with(servers, Net::Reliable, snapshots)
         })
@@ -64,7 +64,7 @@ impl RaftSubject {
     /// snapshot interval.
     pub(crate) fn draw_with(
         lab: &Lab,
-        trial: Trial,
+        trial: TrialKind,
         make: impl FnOnce(usize, Option<Interval>) -> Cluster,
     ) -> Self {
         Self::draw_around(lab, |snapshots| make(trial.size(lab, &SERVERS) as usize, snapshots))
@@ -89,7 +89,7 @@ impl RaftSubject {
     }
 
     /// Runs one trial of this kind.
-    pub fn play(&mut self, lab: &Lab, trial: Trial, interlude: Interlude<'_, Self>) {
+    pub fn play(&mut self, lab: &Lab, trial: TrialKind, interlude: Interlude<'_, Self>) {
         trial.size(lab, &SIZE);
         trial.run_with(lab, self, interlude);
     }

@@ -14,7 +14,7 @@ use rand::{RngExt, SeedableRng};
 
 use super::limits::{check_service_logs, has_budget, round_trip, snapshot_above};
 use super::steps::{leader_of, say};
-use super::trial::Trial;
+use super::trial::TrialKind;
 use crate::draw::{Random, millis_up_to, pick};
 use crate::logs::{LOG_FACTOR_MAX, SNAPSHOT_LIMIT_MIN};
 use crate::plan::OCCASION_LIMIT;
@@ -29,9 +29,9 @@ const SLOW_REPLAY: Stalls = Stalls { one_in: 8, longest: Duration::from_millis(1
 
 /// Decides whether this trial has a crash loop, and if so returns its generator. The generator does
 /// not depend on earlier steps.
-pub(super) fn draw(lab: &Lab, trial: Trial) -> Option<Random> {
+pub(super) fn draw(lab: &Lab, trial: TrialKind) -> Option<Random> {
     let mut random = Random::seed_from_u64(labrt_host::random::stream("crash loop").random());
-    let is_cheap = matches!(trial, Trial::Scenes) && has_budget(lab);
+    let is_cheap = matches!(trial, TrialKind::Schedules) && has_budget(lab);
     (is_cheap && random.random_bool(TRIAL_ODDS)).then_some(random)
 }
 

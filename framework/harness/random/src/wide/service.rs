@@ -17,17 +17,17 @@ use super::limits::{
 use super::restarts;
 use super::steps::{leader_of, say};
 use super::subject::{Clerk, Subject, Work};
-use super::trial::Trial;
+use super::trial::TrialKind;
 use crate::Features;
 use crate::draw::{Random, pick};
 
 /// Runs one trial of a key/value service.
 pub fn run_service(lab: &Lab) {
-    run_service_as(lab, Trial::draw(lab));
+    run_service_as(lab, TrialKind::draw(lab));
 }
 
 /// Runs one trial of a key/value service, of the given kind.
-pub fn run_service_as(lab: &Lab, trial: Trial) {
+pub fn run_service_as(lab: &Lab, trial: TrialKind) {
     trial.size(lab, &SIZE);
     let servers = trial.size(lab, &SERVERS) as usize;
     let snapshot_above = snapshot_above(lab);

@@ -14,18 +14,18 @@ use super::shard_phases::{self, leave_and_return, restart_between_moves};
 use super::shards::Shards;
 use super::steps::say;
 use super::subject::{Clerk, Subject, Work};
-use super::trial::Trial;
+use super::trial::TrialKind;
 use super::{restarts, shard_schedules};
 use crate::draw::{Random, millis_up_to, pick};
 use crate::{Conditions, Features, MoveStep, ShardNemesis};
 
 /// Runs one trial of a sharded service.
 pub fn run_shards(lab: &Lab) {
-    run_shards_as(lab, Trial::draw(lab));
+    run_shards_as(lab, TrialKind::draw(lab));
 }
 
 /// Runs one trial of a sharded service, of the given kind.
-pub fn run_shards_as(lab: &Lab, trial: Trial) {
+pub fn run_shards_as(lab: &Lab, trial: TrialKind) {
     trial.size(lab, &SIZE);
     let [groups, servers, more] =
         [&GROUPS, &GROUP_SIZE, &UNEVEN_GROUPS].map(|it| trial.size(lab, it) as usize);

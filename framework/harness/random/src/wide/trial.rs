@@ -14,30 +14,30 @@ const SCHEDULES_OF_1000: u32 = 780;
 
 /// A kind of trial.
 #[derive(Clone, Copy, Debug)]
-pub enum Trial {
+pub enum TrialKind {
     /// Phases: few faults, with all sizes, rates and durations.
-    Episodes,
+    Phases,
     /// Fault schedules: many short combinations of faults, clients and moves.
-    Scenes,
+    Schedules,
 }
 
-impl Trial {
+impl TrialKind {
     /// Draws the kind of trial. The real clock never gets fault schedules, because their timing
     /// would not be reproducible.
     pub fn draw(lab: &Lab) -> Self {
         if clock() == Some(Clock::Virtual) && lab.chance(SCHEDULES_OF_1000) {
-            Self::Scenes
+            Self::Schedules
         } else {
-            Self::Episodes
+            Self::Phases
         }
     }
 
     /// Draws a parameter that multiplies the cost of every message. Fault schedules keep it low.
     pub(super) fn size(self, lab: &Lab, dimension: &'static Dimension) -> u64 {
         let level_max = match self {
-            Self::Episodes => usize::MAX,
-            Self::Scenes if [SERVERS.name, GROUPS.name].contains(&dimension.name) => 1,
-            Self::Scenes => 0,
+            Self::Phases => usize::MAX,
+            Self::Schedules if [SERVERS.name, GROUPS.name].contains(&dimension.name) => 1,
+            Self::Schedules => 0,
         };
         lab.draw_up_to(dimension, level_max)
     }
@@ -53,8 +53,8 @@ impl Trial {
         interlude: Interlude<'_, S>,
     ) {
         match self {
-            Self::Episodes => phases::run(lab, subject, interlude),
-            Self::Scenes => schedules::run(lab, subject, interlude),
+            Self::Phases => phases::run(lab, subject, interlude),
+            Self::Schedules => schedules::run(lab, subject, interlude),
         }
     }
 }

@@ -370,8 +370,8 @@ impl Failure {
     }
 
     fn all_facts(&mut self) -> impl Iterator<Item = &mut Fact> {
-        let of_earlier = self.earlier.iter_mut().flat_map(|it| &mut it.facts);
-        self.trail.iter_mut().chain(&mut self.facts).chain(of_earlier)
+        let earlier_facts = self.earlier.iter_mut().flat_map(|it| &mut it.facts);
+        self.trail.iter_mut().chain(&mut self.facts).chain(earlier_facts)
     }
 
     /// Cuts the failure down to the size that a record allows.

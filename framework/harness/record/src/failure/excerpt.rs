@@ -60,7 +60,10 @@ impl Excerpt {
     }
 
     /// Like `of`, but takes the whole critical section that contains `place`.
-    pub fn of_critical_section(place: &str, read: impl Fn(&str) -> Option<String>) -> Option<Self> {
+    pub fn from_critical_section(
+        place: &str,
+        read: impl Fn(&str) -> Option<String>,
+    ) -> Option<Self> {
         Self::select(place, read, critical_section::around)
     }
 

@@ -113,8 +113,8 @@ impl Failure {
 
     /// The line of the panic, or else the first line that the facts name.
     pub fn place(&self) -> Option<&str> {
-        let of_facts = self.facts.iter().find_map(|fact| fact.source.as_deref());
-        self.panicked_at.as_deref().or(of_facts)
+        let cited = self.facts.iter().find_map(|fact| fact.source.as_deref());
+        self.panicked_at.as_deref().or(cited)
     }
 
     pub(super) fn identity(&self) -> Identity<'_> {

@@ -30,10 +30,10 @@ impl Failure {
             fact.function = excerpt.and_then(|it| it.function);
         }
         // The battery of an earlier release sends no `focus`.
-        let of_trail = self.trail.iter().rev().filter_map(|fact| fact.source.as_ref());
+        let trail_sources = self.trail.iter().rev().filter_map(|fact| fact.source.as_ref());
         let mut places = Vec::from_iter(&self.focus);
         if self.wrong_write.is_none() {
-            places.extend(of_trail);
+            places.extend(trail_sources);
         }
         let sections = places.into_iter().flat_map(|it| self.sections(it, &read));
         let cited = self.cited_lines(&read);
@@ -86,7 +86,7 @@ impl Failure {
         let steps = || self.trail.iter().filter(|fact| fact.source.as_deref() == Some(place));
         match steps().find(|fact| !fact.changes.is_empty()).or(steps().next_back()) {
             Some(step) => excerpts_of(step, place, &read),
-            None => Vec::from_iter(Excerpt::of_critical_section(place, read)),
+            None => Vec::from_iter(Excerpt::from_critical_section(place, read)),
         }
     }
 
@@ -189,7 +189,7 @@ mod tests {
     }
 
     #[test]
-    fn of_a_step_in_go_only_the_lines_that_ran_are_quoted() {
+    fn a_step_in_go_quotes_only_the_lines_that_ran() {
         let lines_run = [("raft/a.rs".to_owned(), vec![5, 6, 30])].into();
         let step = Fact { source: Some("raft/a.rs:5".to_owned()), lines_run, ..Fact::default() };
         let mut failure = with_state(vec![step]);

@@ -44,7 +44,7 @@ fn sections(step: &Fact, place: &str, changes: &[&FieldChange], read: Read<'_>) 
     for line in [place].into_iter().chain(marks.iter().chain(&ran).map(String::as_str)) {
         if excerpts.len() < FUNCTIONS_MAX && excerpts.iter().all(|it| it.number_of(line).is_none())
         {
-            excerpts.extend(Excerpt::of_critical_section(line, read));
+            excerpts.extend(Excerpt::from_critical_section(line, read));
         }
     }
     for excerpt in &mut excerpts {
@@ -137,7 +137,7 @@ fn is_single_statement(excerpt: &Excerpt) -> bool {
 /// Marks the line `place`, which can change `field`, and quotes its function if that is missing.
 fn add_mark(excerpts: &mut Vec<Excerpt>, place: &str, field: &str, read: Read<'_>) {
     if excerpts.iter().all(|it| it.number_of(place).is_none())
-        && let Some(callee) = Excerpt::of_critical_section(place, read)
+        && let Some(callee) = Excerpt::from_critical_section(place, read)
     {
         excerpts.push(Excerpt { field: Some(field.to_owned()), ..callee });
     }

@@ -99,11 +99,11 @@ impl OpenCall {
                 (args.term.unwrap_or_default(), Content::Other { index_max: args.index_max })
             }
         };
-        Self { from, to: from, term, rpc: Rpc::of(request), content, ..Self::default() }
+        Self { from, to: from, term, rpc: Rpc::from_request(request), content, ..Self::default() }
     }
 
     /// A placeholder for some call that leader `from` has made in `term`.
-    pub(super) fn of_leader(from: usize, term: u64) -> Self {
+    pub(super) fn from_leader(from: usize, term: u64) -> Self {
         Self { from, term, ..Self::default() }
     }
 

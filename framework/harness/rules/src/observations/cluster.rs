@@ -71,13 +71,13 @@ impl Observations {
         let Err(violation) = check else { return };
         let findings = self.side_finding.take().into_iter().chain([violation]);
         // A deviation must not hide a latent violation in the same message.
-        self.side_finding = findings.min_by_key(|it| it.breach.severity == Severity::Letter);
+        self.side_finding = findings.min_by_key(|it| it.breach.severity == Severity::Deviation);
     }
 
     /// Returns `violation` as an error, which ends the checks of this message. A mere deviation
     /// from the paper is set aside instead.
-    pub(crate) fn unless_letter(&mut self, violation: Violation) -> Check {
-        if violation.breach.severity != Severity::Letter {
+    pub(crate) fn unless_deviation(&mut self, violation: Violation) -> Check {
+        if violation.breach.severity != Severity::Deviation {
             return Err(violation);
         }
         self.check_aside(Err(violation));
@@ -115,7 +115,7 @@ impl Observations {
     }
 
     pub(crate) fn quorum(&self) -> Quorum {
-        Quorum::of(self.servers.len())
+        Quorum::new(self.servers.len())
     }
 
     pub(crate) fn known_state(&self, server: usize) -> KnownState {
@@ -177,9 +177,9 @@ impl Observations {
         state: State,
         known: u64,
     ) -> Check {
-        self.servers[who.server].shown.tell(state);
+        self.servers[who.server].shown.record_state(state);
         self.check_aside(self.check_term(who.server, state.term, known, "what it told the test"));
-        self.servers[who.server].terms.tell(state.term, self.at);
+        self.servers[who.server].terms.record_returned(state.term, self.at);
         let check = if state.is_leader { self.check_claim(state.term, who) } else { Ok(()) };
         self.with_side_finding(check)
     }

@@ -60,8 +60,9 @@ impl CommitIndex {
     /// The highest commit index that the server can have now.
     pub(crate) fn possible(&self) -> u64 {
         let from_leader = self.handling.iter().map(|heartbeat| heartbeat.leader_commit).max();
-        let of_its_term = self.handling.iter().filter(|heartbeat| self.term <= heartbeat.term);
-        let verified = of_its_term.map(|heartbeat| heartbeat.verified).max();
+        let current_heartbeats =
+            self.handling.iter().filter(|heartbeat| self.term <= heartbeat.term);
+        let verified = current_heartbeats.map(|heartbeat| heartbeat.verified).max();
         let from_leader =
             self.from_leader.max(self.from_refused).max(from_leader.unwrap_or_default());
         self.known.max(from_leader.min(self.verified.max(verified.unwrap_or_default())))

@@ -90,7 +90,7 @@ impl CommittedLog {
         let mut held: SmallVec<[u64; 8]> = log.acknowledged.values().copied().collect();
         held.sort_unstable();
         let held_by = |count: usize| held.iter().rev().nth(count - 1).copied().unwrap_or_default();
-        let majority = Quorum::of(self.servers).size();
+        let majority = Quorum::new(self.servers).size();
         // The highest indexes held by a majority that includes the leader, by a majority of
         // followers alone, and by all followers.
         let [held, without_leader, by_all] =
@@ -213,7 +213,7 @@ impl CommittedLog {
     /// That is so if the entry is of its own term, and its followers alone are no majority.
     pub(super) fn counts_itself(&self, term: u64, index: u64) -> bool {
         self.entry_at(index) == Some(EntryId { index, term })
-            && !Quorum::of(self.servers).is_reached_by(self.followers(term, index).count())
+            && !Quorum::new(self.servers).is_reached_by(self.followers(term, index).count())
     }
 
     /// The committed entry that the leader of `leader_term` lacks, given that its log has `entry`:

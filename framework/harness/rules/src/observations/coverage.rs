@@ -144,7 +144,7 @@ impl Coverage {
     pub fn unreadable(&self) -> Option<Violation> {
         let renamed = self.renamed()?;
         Some(match &self.unreadable_value {
-            Some(text) => Violation::of_unreadable_value(text),
+            Some(text) => Violation::unreadable_value(text),
             None => Violation::new(
                 Breach::UNREADABLE_MESSAGE,
                 "messages with the field names of Figure 2, in snake case, as this test needs",

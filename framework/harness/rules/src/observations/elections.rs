@@ -58,14 +58,14 @@ impl Elections {
         self.has_votes && !self.has_unreadable_votes && self.unsure_up_to < term
     }
 
-    pub(crate) fn of(&mut self, term: u64) -> &mut Election {
+    pub(crate) fn election_mut(&mut self, term: u64) -> &mut Election {
         self.by_term.entry(term).or_default()
     }
 
     /// Records that `candidate` asks for votes, and so votes for itself.
-    pub(super) fn stand(&mut self, term: u64, candidate: ServerIncarnation) {
+    pub(super) fn record_candidacy(&mut self, term: u64, candidate: ServerIncarnation) {
         self.has_votes = true;
-        let election = self.of(term);
+        let election = self.election_mut(term);
         election.candidacies.insert(candidate.server, candidate.incarnation);
         *election.requests.entry(candidate.server).or_default() += 1;
         self.receive(term, candidate.server, candidate.server);
@@ -74,19 +74,25 @@ impl Elections {
     /// Takes back the vote that `server` was assumed to give itself when it asked for votes. Its
     /// real vote is `vote`, for another server.
     pub(crate) fn withdraw_own_vote(&mut self, term: u64, server: usize, vote: Vote) {
-        let election = self.of(term);
+        let election = self.election_mut(term);
         election.received.retain(|received| *received != (server, server));
         election.votes.insert(server, vote);
     }
 
     /// Records that a vote request arrives at `voter`, which has made `saves` saves so far.
-    pub(super) fn ask(&mut self, term: u64, voter: usize, candidate: usize, saves: u64) {
-        self.of(term).asked.entry((voter, candidate)).or_insert(saves);
+    pub(super) fn record_vote_request(
+        &mut self,
+        term: u64,
+        voter: usize,
+        candidate: usize,
+        saves: u64,
+    ) {
+        self.election_mut(term).asked.entry((voter, candidate)).or_insert(saves);
     }
 
     /// Records that a reply tells `server` of `term`. Such a reply may also name a candidate.
-    pub(super) fn tell(&mut self, term: u64, server: usize, saves: u64) {
-        self.of(term).told.entry(server).or_insert(saves);
+    pub(super) fn record_term_seen(&mut self, term: u64, server: usize, saves: u64) {
+        self.election_mut(term).told.entry(server).or_insert(saves);
     }
 
     /// The number of saves of `voter` when it could first know of this candidacy.
@@ -97,7 +103,7 @@ impl Elections {
     }
 
     pub(crate) fn receive(&mut self, term: u64, voter: usize, candidate: usize) {
-        self.of(term).received.push((voter, candidate));
+        self.election_mut(term).received.push((voter, candidate));
     }
 
     /// The elections in which a candidate reached another server, and their terms. The last one is

@@ -17,7 +17,7 @@ pub struct LastSeen {
 }
 
 impl LastSeen {
-    pub(super) fn ask(&mut self, request: Rpc) {
+    pub(super) fn record_request(&mut self, request: Rpc) {
         match request {
             Rpc::Vote { term } => self.act(term, "asked for votes in"),
             Rpc::Append { term, commit, .. } => {
@@ -29,7 +29,7 @@ impl LastSeen {
         }
     }
 
-    pub(super) fn answer(&mut self, request: Rpc, reply: &Reply) {
+    pub(super) fn record_reply(&mut self, request: Rpc, reply: &Reply) {
         let (Some(asked), Some(term)) = (request.term(), reply.term) else { return };
         match (request, reply.success) {
             (Rpc::Append { .. }, Some(true)) if asked == term => {
@@ -51,7 +51,7 @@ impl LastSeen {
         }
     }
 
-    pub(super) fn tell(&mut self, state: labapi::State) {
+    pub(super) fn record_state(&mut self, state: labapi::State) {
         if state.is_leader {
             self.act(state.term, "claimed to lead");
         } else {
@@ -101,7 +101,7 @@ mod tests {
         let mut seen = LastSeen::default();
         let mut answer = |asked, term, success| {
             let reply = Reply { term: Some(term), success: Some(success), ..Reply::default() };
-            seen.answer(Rpc::Append { term: asked, prev: 0, last: 0, commit: 0 }, &reply);
+            seen.record_reply(Rpc::Append { term: asked, prev: 0, last: 0, commit: 0 }, &reply);
             seen.to_string()
         };
         assert_eq!(answer(5, 5, true), "accepted AppendEntries in term 5");
@@ -113,14 +113,14 @@ mod tests {
     #[test]
     fn the_action_of_the_highest_term_is_shown() {
         let mut seen = LastSeen::default();
-        seen.ask(Rpc::Append { term: 3, prev: 9, last: 9, commit: 5 });
-        seen.ask(Rpc::Vote { term: 2 });
-        seen.tell(labapi::State { term: 3, is_leader: false });
+        seen.record_request(Rpc::Append { term: 3, prev: 9, last: 9, commit: 5 });
+        seen.record_request(Rpc::Vote { term: 2 });
+        seen.record_state(labapi::State { term: 3, is_leader: false });
         assert_eq!(
             seen.to_string(),
             "sent AppendEntries in term 3, its messages show commit index 5"
         );
-        seen.answer(Rpc::Vote { term: 4 }, &Reply { term: Some(4), ..Reply::default() });
+        seen.record_reply(Rpc::Vote { term: 4 }, &Reply { term: Some(4), ..Reply::default() });
         assert_eq!(seen.to_string(), "answered with term 4, its messages show commit index 5");
     }
 }

@@ -20,7 +20,7 @@ impl Observations {
     ) -> Check {
         let Some(mut call) = self.calls.remove(&number) else { return Ok(()) };
         let reply = read();
-        self.servers[who.server].shown.answer(call.rpc, &reply);
+        self.servers[who.server].shown.record_reply(call.rpc, &reply);
         call.running = call.running.saturating_sub(1);
         call.granted |= reply.vote_granted == Some(true);
         call.succeeded |= reply.success == Some(true);
@@ -216,7 +216,7 @@ impl Observations {
             && let Some(leader) = self.elections.leader(leader_term)
         {
             // Ignore a violation: it would only show that the message was not an acknowledgement.
-            let _ = self.counted(server, &OpenCall::of_leader(leader, leader_term), index);
+            let _ = self.counted(server, &OpenCall::from_leader(leader, leader_term), index);
         }
     }
 
@@ -251,7 +251,7 @@ impl Observations {
             let index_max = call.index_max;
             let known = &mut self.servers[caller];
             if known.terms.shown < call.answered_in {
-                self.elections.tell(call.answered_in, caller, known.saved.count);
+                self.elections.record_term_seen(call.answered_in, caller, known.saved.count);
             }
             known.terms.met = known.terms.met.max(call.answered_in);
             known.successes += u64::from(call.succeeded);
@@ -266,14 +266,14 @@ impl Observations {
                         Some(LateReply { led, from, index: 0, term, at });
                 }
             }
-            self.note_late_reply(number);
+            self.record_late_reply(number);
             self.learn_commit_index(caller, index_max);
         }
         self.over(number);
     }
 
     /// Notes the reply as late if it is a success for an earlier term, and the caller leads again.
-    fn note_late_reply(&mut self, number: u64) {
+    fn record_late_reply(&mut self, number: u64) {
         let Some(call) = self.calls.get(&number) else { return };
         let caller = &mut self.servers[call.from];
         let led = caller.shown.term;

@@ -27,7 +27,7 @@ impl Observations {
         request: &Request<'_>,
     ) -> Check {
         self.coverage.request(request);
-        self.servers[who.server].shown.ask(Rpc::of(request));
+        self.servers[who.server].shown.record_request(Rpc::from_request(request));
         let check = match request {
             Request::Vote { term, last } => self.sent_vote(who, *term, *last),
             Request::Append(args) => self.sent_append(who, args),
@@ -61,7 +61,7 @@ impl Observations {
             known.stood_again = Some(term);
         }
         self.check_sender(who.server, term, "a request for votes");
-        self.elections.stand(term, who);
+        self.elections.record_candidacy(term, who);
         self.check_one_vote(term, who, who.server)?;
         self.check_term_known(who.server, last)?;
         self.check_candidacy(who.server, term, last)
@@ -192,7 +192,9 @@ impl Observations {
                 known.commit.has_no_leader_since_restart = false;
                 self.learn_commit_index(server, index_max);
             }
-            Content::Vote { .. } => self.elections.ask(call.term, server, call.from, saves),
+            Content::Vote { .. } => {
+                self.elections.record_vote_request(call.term, server, call.from, saves)
+            }
             Content::Append { prev, leader_commit, extra_number, entries } => {
                 if let Some(number) = extra_number {
                     call.arrival.is_repeated = is_repeated || !is_first;
@@ -240,7 +242,7 @@ impl Observations {
     pub(crate) fn learn_from_candidate(&mut self, server: usize, number: u64, request: &[u8]) {
         let content = self.calls.get(&number).map(|call| &call.content);
         if let Some(Content::Vote { .. } | Content::PreVote) = content {
-            self.learn_commit_index(server, Fields::of(request).extra_number_max());
+            self.learn_commit_index(server, Fields::parse(request).extra_number_max());
         }
     }
 

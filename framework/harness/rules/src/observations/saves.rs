@@ -16,7 +16,7 @@ pub(crate) struct SavedState {
 }
 
 impl SavedState {
-    pub(crate) fn note(&mut self, change: SaveChange) {
+    pub(crate) fn record(&mut self, change: SaveChange) {
         self.count += 1;
         self.snapshot_count += u64::from(change == SaveChange::Snapshot);
     }

@@ -45,8 +45,8 @@ impl ShownState {
     }
 
     /// Records that the server has returned this state to the harness.
-    pub fn tell(&mut self, state: labapi::State) {
-        self.seen.tell(state);
+    pub fn record_state(&mut self, state: labapi::State) {
+        self.seen.record_state(state);
         if state.is_leader {
             self.act(Role::Leader, state.term)
         } else {
@@ -62,8 +62,8 @@ impl ShownState {
     }
 
     /// Records that the server sends this request.
-    pub fn ask(&mut self, request: Rpc) {
-        self.seen.ask(request);
+    pub fn record_request(&mut self, request: Rpc) {
+        self.seen.record_request(request);
         match request {
             Rpc::Vote { term } => self.act(Role::Candidate, term),
             Rpc::Append { term, commit, .. } => {
@@ -76,8 +76,8 @@ impl ShownState {
     }
 
     /// Records that the server sends this reply.
-    pub fn answer(&mut self, request: Rpc, reply: &Reply) {
-        self.seen.answer(request, reply);
+    pub fn record_reply(&mut self, request: Rpc, reply: &Reply) {
+        self.seen.record_reply(request, reply);
         let Some(asked) = request.term() else { return };
         let term = reply.term.unwrap_or(asked);
         self.show_term(term);
@@ -108,7 +108,7 @@ mod tests {
         shown.act(Role::Leader, 3);
         shown.act(Role::Candidate, 2);
         assert_eq!((shown.role, shown.term), (Role::Leader, 3), "an old request left late");
-        shown.answer(Rpc::Append { term: 2, prev: 9, last: 9, commit: 9 }, &reply(4, false));
+        shown.record_reply(Rpc::Append { term: 2, prev: 9, last: 9, commit: 9 }, &reply(4, false));
         assert_eq!((shown.role, shown.term), (Role::Follower, 4), "its reply has a higher term");
         assert_eq!(shown.commit, 0, "it refused the request");
     }
@@ -117,7 +117,7 @@ mod tests {
     fn a_leader_that_ignores_a_later_leader_still_leads() {
         let mut shown = ShownState::default();
         shown.act(Role::Leader, 2);
-        shown.answer(Rpc::Append { term: 3, prev: 9, last: 9, commit: 9 }, &reply(2, false));
+        shown.record_reply(Rpc::Append { term: 3, prev: 9, last: 9, commit: 9 }, &reply(2, false));
         assert_eq!((shown.role, shown.term), (Role::Leader, 2));
     }
 
@@ -125,9 +125,9 @@ mod tests {
     fn a_server_that_accepts_entries_follows_their_leader() {
         let mut shown = ShownState::default();
         shown.act(Role::Candidate, 3);
-        shown.answer(Rpc::Vote { term: 3 }, &reply(3, false));
+        shown.record_reply(Rpc::Vote { term: 3 }, &reply(3, false));
         assert_eq!(shown.role, Role::Candidate, "it only refused its vote");
-        shown.answer(Rpc::Append { term: 3, prev: 9, last: 9, commit: 5 }, &reply(3, true));
+        shown.record_reply(Rpc::Append { term: 3, prev: 9, last: 9, commit: 5 }, &reply(3, true));
         assert_eq!((shown.role, shown.commit), (Role::Follower, 5));
         shown.restart(2);
         assert_eq!((shown.term, shown.commit), (3, 2), "the commit index is not saved");

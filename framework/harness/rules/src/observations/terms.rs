@@ -98,7 +98,7 @@ impl Terms {
     }
 
     /// Records that the server has returned `term` to the harness.
-    pub(super) fn tell(&mut self, term: u64, at: Duration) {
+    pub(super) fn record_returned(&mut self, term: u64, at: Duration) {
         self.returned = self.returned.max(term);
         if self.shown < term {
             // No save is required: a server may return an unsaved term, because the harness is not

@@ -22,7 +22,7 @@ fn refusing_what_was_not_yet_acknowledged_is_accepted() {
 
 #[test]
 fn a_refusal_decided_before_the_acknowledgement_left_is_accepted() {
-    let mut h = History::of(3);
+    let mut h = History::new(3);
     h.elect(0, 1, (0, 0), &[1]);
     let second = h.append(0, 1, (1, 1), &[1], 0);
     let first = h.append(0, 1, (0, 0), &[1], 0);
@@ -48,7 +48,7 @@ fn an_acknowledged_entry_that_is_gone_is_named() {
 /// Server 2 led term 1, and server 0 leads term 2. After server 1 has acknowledged an entry of
 /// term 2, a message of the old leader arrives.
 fn lost_after_a_message_of_the_old_leader(entries: &[u64]) -> History {
-    let mut h = History::of(3);
+    let mut h = History::new(3);
     h.elect(2, 1, (0, 0), &[1]);
     let old = h.append(2, 1, (0, 0), entries, 0);
     h.elect(0, 2, (0, 0), &[1]);
@@ -72,7 +72,7 @@ fn an_entry_that_gives_way_to_one_of_an_old_leader_is_named() {
 #[test]
 fn a_leader_that_continues_before_the_end_of_a_short_log_is_noticed() {
     for (after, expected) in [(1, None), (0, Some((2, 0)))] {
-        let mut h = History::of(3);
+        let mut h = History::new(3);
         h.elect(0, 1, (0, 0), &[1]);
         h.replicate(0, 1, (0, 0), &[1, 1], 0, &[1]);
         h.replicate(0, 1, (0, 0), &[1, 1, 1], 0, &[2]);
@@ -206,7 +206,7 @@ fn entries_acknowledged_before_they_are_saved_are_named() {
 
 /// Server 1 has an entry of term 1. The leader of term 2 sends another one for the same index.
 fn replaced(saved: bool) -> History {
-    let mut h = History::of(5);
+    let mut h = History::new(5);
     h.elect(0, 1, (0, 0), &[1, 3]);
     h.replicate(0, 1, (0, 0), &[1], 0, &[1]);
     h.elect(2, 2, (0, 0), &[3, 4]);

@@ -11,7 +11,7 @@ use crate::Breach;
 /// Server 0 leads term 1. All servers have two committed entries, but the followers do not know yet
 /// that they are committed.
 fn committed() -> History {
-    let mut h = History::of(3);
+    let mut h = History::new(3);
     h.elect(0, 1, (0, 0), &[1]);
     for index in [1, 2] {
         h.start(0, &command(index, 1));
@@ -47,7 +47,7 @@ fn a_commit_index_counts_for_all_entries_of_the_same_leader() {
 
 #[test]
 fn applying_before_a_majority_holds_it_is_named() {
-    let mut h = History::of(3);
+    let mut h = History::new(3);
     h.elect(0, 1, (0, 0), &[1]);
     h.start(0, &command(1, 1));
     h.replicate(0, 1, (0, 0), &[], 0, &[1]);
@@ -59,7 +59,7 @@ fn applying_before_a_majority_holds_it_is_named() {
 /// The leader cannot have miscounted replicas here, because it had no acknowledgement to count.
 #[test]
 fn a_leader_that_applies_a_command_before_any_acknowledgement_is_named() {
-    let mut h = History::of(3);
+    let mut h = History::new(3);
     h.elect(0, 1, (0, 0), &[1]);
     h.replicate(0, 1, (0, 0), &[], 0, &[1]);
     h.start(0, &command(1, 1));
@@ -134,7 +134,7 @@ fn a_restarted_server_that_applies_more_than_it_knew_to_be_committed_is_named() 
 
 #[test]
 fn a_command_that_only_other_servers_received_is_named() {
-    let mut h = History::of(3);
+    let mut h = History::new(3);
     h.elect(0, 1, (0, 0), &[1]);
     h.start(0, &command(1, 1));
     h.replicate(0, 1, (0, 0), &[1], 0, &[1]);

@@ -8,7 +8,7 @@ use crate::Breach;
 
 #[test]
 fn an_entry_that_a_majority_acknowledged_is_committed() {
-    let mut h = History::of(3);
+    let mut h = History::new(3);
     h.elect(0, 1, (0, 0), &[1]);
     h.replicate(0, 1, (0, 0), &[1, 1], 0, &[1]);
     h.append(0, 1, (2, 1), &[], 2);
@@ -17,7 +17,7 @@ fn an_entry_that_a_majority_acknowledged_is_committed() {
 
 #[test]
 fn an_entry_that_only_the_leader_has_is_not_committed() {
-    let mut h = History::of(3);
+    let mut h = History::new(3);
     h.elect(0, 1, (0, 0), &[1]);
     let entries = h.append(0, 1, (0, 0), &[1], 0);
     h.arrive(entries, 1);
@@ -37,7 +37,7 @@ struct ReplyWithMatch {
 /// The reply to a heartbeat arrives before the reply to the entries, and its match index covers
 /// them.
 fn named_by_the_reply_to_a_heartbeat(delivered: bool) -> History {
-    let mut h = History::of(3);
+    let mut h = History::new(3);
     h.elect(0, 1, (0, 0), &[1]);
     let entries = h.append(0, 1, (0, 0), &[1, 1], 0);
     if delivered {
@@ -64,7 +64,7 @@ fn a_reply_that_names_a_lost_entry_commits_nothing() {
 
 #[test]
 fn two_of_five_are_no_majority() {
-    let mut h = History::of(5);
+    let mut h = History::new(5);
     h.elect(0, 1, (0, 0), &[1, 2]);
     h.replicate(0, 1, (0, 0), &[1], 0, &[1]);
     h.append(0, 1, (1, 1), &[], 1);
@@ -73,7 +73,7 @@ fn two_of_five_are_no_majority() {
 
 /// Figure 8, up to (c): server 0 leads term 4, and a majority holds the entry of term 2.
 fn figure_8() -> History {
-    let mut h = History::of(5);
+    let mut h = History::new(5);
     h.elect(0, 2, (0, 0), &[1, 2]);
     h.replicate(0, 2, (0, 0), &[2], 0, &[1]);
     h.elect(4, 3, (0, 0), &[2, 3]);
@@ -103,7 +103,7 @@ fn a_majority_of_an_earlier_term_does_not_prove_that_copies_were_counted() {
 
 #[test]
 fn a_snapshot_beyond_the_commit_index_is_called_a_snapshot() {
-    let mut h = History::of(3);
+    let mut h = History::new(3);
     h.elect(0, 1, (0, 0), &[1]);
     h.install(0, 1, (1, 1), b"one");
     let found = h.breaks(Breach::COMMIT_UNACKNOWLEDGED);
@@ -167,7 +167,7 @@ fn a_message_during_a_former_leaders_request_does_not_replace_a_committed_entry(
     struct Forwarded {
         client: u64,
     }
-    let mut h = History::of(3);
+    let mut h = History::new(3);
     h.elect(2, 1, (0, 0), &[1]);
     h.replicate(2, 1, (0, 0), &[1], 0, &[0, 1]);
     let late = h.append(2, 1, (1, 1), &[1], 1);
@@ -216,7 +216,7 @@ fn entries_behind_a_snapshot_whose_term_is_taken_as_zero_are_named() {
 
 #[test]
 fn nothing_stands_before_the_first_entry_and_its_term_is_zero() {
-    let mut h = History::of(3);
+    let mut h = History::new(3);
     h.elect(0, 1, (0, 0), &[1]);
     h.replicate(0, 1, (0, 0), &[1], 0, &[1]);
     h.append(0, 1, (0, 0), &[], 1);
@@ -226,7 +226,7 @@ fn nothing_stands_before_the_first_entry_and_its_term_is_zero() {
 /// Server 0 leads again. Only server 2 has acknowledged its log in the new term. Server 1 has done so
 /// in the first term, and this reply arrives `late` or in time.
 fn leads_again(late: bool) -> History {
-    let mut h = History::of(5);
+    let mut h = History::new(5);
     h.elect(0, 1, (0, 0), &[1, 2]);
     let old = h.append(0, 1, (0, 0), &[1], 0);
     h.arrive(old, 1);
@@ -263,11 +263,11 @@ fn a_candidate_may_tell_its_commit_index() {
         commit: u64,
     }
     let run = |commit| {
-        let mut h = History::of(3);
+        let mut h = History::new(3);
         h.elect(0, 1, (0, 0), &[1]);
         h.replicate(0, 1, (0, 0), &[1], 0, &[1]);
         h.save(0);
-        let asked = h.ask(0, 2, (1, 1));
+        let asked = h.request_votes(0, 2, (1, 1));
         h.arrive(asked, 1);
         let request = labgob::to_bytes(&Extra { commit }).expect("a number");
         h.known.learn_from_candidate(1, asked.call, &request);

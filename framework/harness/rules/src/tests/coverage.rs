@@ -17,7 +17,7 @@ fn gaps(h: &History) -> Vec<String> {
 
 #[test]
 fn a_cluster_whose_messages_are_read_has_no_gaps() {
-    let mut h = History::of(3);
+    let mut h = History::new(3);
     h.elect(0, 1, (0, 0), &[1]);
     h.replicate(0, 1, (0, 0), &[1], 0, &[1]);
     assert_eq!(gaps(&h), [""; 0]);
@@ -26,20 +26,20 @@ fn a_cluster_whose_messages_are_read_has_no_gaps() {
 
 #[test]
 fn a_cluster_without_messages_has_renamed_no_field() {
-    assert_eq!(History::of(3).known.coverage.renamed(), None);
+    assert_eq!(History::new(3).known.coverage.renamed(), None);
 }
 
 #[test]
 fn a_cluster_without_a_leader_has_renamed_no_field() {
-    let mut h = History::of(3);
+    let mut h = History::new(3);
     h.save(0);
-    h.ask(0, 1, (0, 0));
+    h.request_votes(0, 1, (0, 0));
     assert_eq!(h.known.coverage.renamed(), None, "its messages are those of Figure 2");
 }
 
 #[test]
 fn renamed_messages_are_reported_and_not_checked() {
-    let mut h = History::of(3);
+    let mut h = History::new(3);
     let sent = h.send(0, "replicate", 0, &Renamed { epoch: 1, logs: vec![1] });
     h.arrive(sent, 1);
     h.apply(1, 1, &command(1, 1));
@@ -62,9 +62,9 @@ fn replies_without_the_fields_are_reported_and_not_checked() {
     struct Reply {
         ok: bool,
     }
-    let mut h = History::of(3);
+    let mut h = History::new(3);
     h.save(0);
-    let asked = h.ask(0, 1, (0, 0));
+    let asked = h.request_votes(0, 1, (0, 0));
     h.arrive(asked, 1);
     h.reply(asked, 1, &Reply { ok: true });
     h.deliver(asked);
@@ -84,7 +84,7 @@ fn an_additional_method_switches_no_check_off() {
         commit: u64,
     }
     let with_ping = |commit| {
-        let mut h = History::of(3);
+        let mut h = History::new(3);
         h.elect(0, 1, (0, 0), &[1]);
         h.replicate(0, 1, (0, 0), &[1, 1], 0, &[1]);
         let ping = h.send(0, "ping", 1, &Ping { term: 1, commit });
@@ -104,7 +104,7 @@ fn a_new_leaders_own_message_acknowledges_nothing_to_its_former_leader() {
         term: u64,
         commit: u64,
     }
-    let mut h = History::of(3);
+    let mut h = History::new(3);
     h.elect(0, 1, (0, 0), &[1]);
     h.replicate(0, 1, (0, 0), &[1], 0, &[1, 2]);
     let late = h.append(0, 1, (1, 1), &[1], 1);

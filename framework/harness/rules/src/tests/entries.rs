@@ -4,7 +4,7 @@ use super::{AppendArgs, Entry, History, command};
 use crate::Breach;
 
 fn leader() -> History {
-    let mut h = History::of(3);
+    let mut h = History::new(3);
     h.elect(0, 1, (0, 0), &[1]);
     h
 }
@@ -39,7 +39,7 @@ fn two_commands_as_one_entry_are_named() {
 
 #[test]
 fn one_entry_after_two_different_pasts_is_named() {
-    let mut h = History::of(3);
+    let mut h = History::new(3);
     h.elect(0, 3, (1, 1), &[1]);
     h.append(0, 3, (1, 1), &[3], 0);
     h.elect(1, 4, (2, 3), &[2]);
@@ -60,7 +60,7 @@ fn a_later_leader_may_replace_entries() {
 
 #[test]
 fn a_leader_that_rewrites_its_log_is_named() {
-    let mut h = History::of(3);
+    let mut h = History::new(3);
     h.elect(0, 1, (0, 0), &[1]);
     h.append(0, 1, (0, 0), &[1, 1], 0);
     h.elect(2, 3, (0, 0), &[1]);
@@ -100,7 +100,7 @@ fn a_command_at_another_index_is_named() {
 
 #[test]
 fn an_entry_of_term_0_was_appended_by_a_server_that_did_not_lead() {
-    let mut h = History::of(3);
+    let mut h = History::new(3);
     h.elect(0, 1, (0, 0), &[1]);
     h.append(0, 1, (3, 0), &[1], 0);
     h.breaks(Breach::FOLLOWER_APPENDED);
@@ -108,7 +108,7 @@ fn an_entry_of_term_0_was_appended_by_a_server_that_did_not_lead() {
 
 #[test]
 fn a_log_begins_after_index_0_of_term_0() {
-    let mut h = History::of(3);
+    let mut h = History::new(3);
     h.elect(0, 1, (0, 0), &[1]);
     h.append(0, 1, (0, 0), &[1], 0);
     h.is_accepted();

@@ -5,13 +5,13 @@ use super::History;
 use crate::Breach;
 
 #[test]
-fn a_second_vote_is_a_hazard_unless_the_voter_knows_that_its_first_is_lost() {
+fn a_second_vote_is_a_latent_violation_unless_the_voter_knows_that_its_first_is_lost() {
     for (voter, hears_winner, breach) in
         [(3, true, Breach::SPARE_VOTE), (3, false, Breach::TWO_VOTES), (1, true, Breach::TWO_VOTES)]
     {
-        let mut h = History::of(5);
+        let mut h = History::new(5);
         h.save(3);
-        h.ask(3, 1, (0, 0));
+        h.request_votes(3, 1, (0, 0));
         h.elect(0, 1, (0, 0), &[1, 2]);
         h.replicate(0, 1, (0, 0), &[], 0, &[if hears_winner { voter } else { 2 }]);
         h.save(4);
@@ -23,9 +23,9 @@ fn a_second_vote_is_a_hazard_unless_the_voter_knows_that_its_first_is_lost() {
 #[test]
 fn only_the_winner_may_get_a_late_vote_for_a_shorter_log() {
     let late_vote_for = |candidate| {
-        let mut h = History::of(5);
+        let mut h = History::new(5);
         h.save(candidate);
-        let late = h.ask(candidate, 1, (0, 0));
+        let late = h.request_votes(candidate, 1, (0, 0));
         h.elect(0, 1, (0, 0), &[1, 2]);
         h.replicate(0, 1, (0, 0), &[1], 0, &[3]);
         h.arrive(late, 3);
@@ -39,7 +39,7 @@ fn only_the_winner_may_get_a_late_vote_for_a_shorter_log() {
 
 /// Index 1 of term 1 is committed on servers 0 and 1. Then `leader` wins term 2.
 fn after_commit(leader: usize) -> History {
-    let mut h = History::of(3);
+    let mut h = History::new(3);
     h.elect(0, 1, (0, 0), &[1]);
     h.replicate(0, 1, (0, 0), &[1], 0, &[1]);
     h.replicate(0, 1, (1, 1), &[], 1, &[1]);
@@ -64,7 +64,7 @@ fn a_wrong_term_is_a_stand_in_only_in_a_heartbeat_of_a_leader_that_has_the_entry
 /// The heartbeat's thread has stalled, and its server has meanwhile got the next leader's entry.
 #[test]
 fn a_late_heartbeat_may_name_an_entry_that_a_later_leader_has_replaced() {
-    let mut h = History::of(3);
+    let mut h = History::new(3);
     h.elect(0, 1, (0, 0), &[1]);
     h.elect(0, 2, (1, 1), &[1]);
     h.append(0, 2, (1, 1), &[], 0);
@@ -85,7 +85,7 @@ fn only_a_follower_with_the_committed_entry_may_accept_a_stand_in() {
         h.save(follower);
         h.accept(heartbeat, follower);
         h.save(follower);
-        h.ask(follower, 3, (1, 1));
+        h.request_votes(follower, 3, (1, 1));
         h
     };
     accepted_by(0).is_accepted();
@@ -93,9 +93,9 @@ fn only_a_follower_with_the_committed_entry_may_accept_a_stand_in() {
 }
 
 #[test]
-fn an_unsaved_term_is_a_hazard_only_in_a_promise() {
+fn an_unsaved_term_is_a_latent_violation_only_in_a_promise() {
     for (entries, breach) in [(&[][..], Breach::TERM_SAVED_LATE), (&[1], Breach::UNSAVED_TERM)] {
-        let mut h = History::of(3);
+        let mut h = History::new(3);
         h.elect(0, 1, (0, 0), &[1]);
         let sent = h.append(0, 1, (0, 0), entries, 0);
         h.arrive(sent, 2);
@@ -107,12 +107,12 @@ fn an_unsaved_term_is_a_hazard_only_in_a_promise() {
 #[test]
 fn a_crash_may_lose_a_term_without_a_promise() {
     let forgets_after = |entries| {
-        let mut h = History::of(3);
+        let mut h = History::new(3);
         h.elect(0, 5, (0, 0), &[1]);
         h.replicate(0, 5, (0, 0), entries, 0, &[2]);
         h.restart(2);
         h.save(2);
-        h.ask(2, 1, (0, 0));
+        h.request_votes(2, 1, (0, 0));
         h
     };
     forgets_after(&[]).is_accepted();
@@ -120,12 +120,13 @@ fn a_crash_may_lose_a_term_without_a_promise() {
 }
 
 #[test]
-fn a_request_after_a_vote_for_another_is_a_hazard_only_if_its_sender_counts_its_own_vote() {
-    let mut h = History::of(3);
+fn a_request_after_a_vote_for_another_is_a_latent_violation_only_if_its_sender_counts_its_own_vote()
+{
+    let mut h = History::new(3);
     h.save(0);
     h.ask_and_vote(0, 1, (0, 0), 1);
     h.save(1); // This may be the beginning of term 2.
-    let asked = h.ask(1, 1, (0, 0));
+    let asked = h.request_votes(1, 1, (0, 0));
     let stray = h.found.take().expect("a breach of the letter");
     assert_eq!(stray.breach, Breach::STRAY_VOTE_REQUEST);
     assert!(!stray.to_string().contains("itself"), "no message shows its own vote: {stray}");
@@ -133,22 +134,22 @@ fn a_request_after_a_vote_for_another_is_a_hazard_only_if_its_sender_counts_its_
     h.save(2);
     h.vote(asked, 2, true);
     h.deliver(asked);
-    h.tell(1, 1, true);
+    h.return_state(1, 1, true);
     h.breaks(Breach::LEADER_WITHOUT_VOTES);
 }
 
 #[test]
 fn a_vote_in_a_known_term_needs_a_save_unless_it_repeats_the_last_one() {
     let votes_for = |candidate| {
-        let mut h = History::of(5);
+        let mut h = History::new(5);
         h.elect(0, 1, (0, 0), &[1]);
         h.save(4);
-        let refused = h.ask(4, 2, (0, 0));
+        let refused = h.request_votes(4, 2, (0, 0));
         h.arrive(refused, 1);
         h.save(1);
         h.vote(refused, 1, false);
         h.save(candidate);
-        let asked = h.ask(candidate, 2, (0, 0));
+        let asked = h.request_votes(candidate, 2, (0, 0));
         h.arrive(asked, 1);
         h.vote(asked, 1, true);
         h
@@ -160,14 +161,14 @@ fn a_vote_in_a_known_term_needs_a_save_unless_it_repeats_the_last_one() {
 #[test]
 fn a_refused_pre_vote_may_name_the_candidate_whose_vote_is_then_saved() {
     let after_answer = |vote_granted| {
-        let mut h = History::of(3);
+        let mut h = History::new(3);
         h.save(0);
         let pre_vote = h.send(1, "pre_vote", 1, &super::TermReply { term: 1 });
         h.arrive(pre_vote, 0);
         h.vote(pre_vote, 0, vote_granted);
         h.deliver(pre_vote);
         h.save(1);
-        let asked = h.ask(0, 1, (0, 0));
+        let asked = h.request_votes(0, 1, (0, 0));
         h.arrive(asked, 1);
         h.vote(asked, 1, true);
         h
@@ -179,7 +180,7 @@ fn a_refused_pre_vote_may_name_the_candidate_whose_vote_is_then_saved() {
 #[test]
 fn only_the_leader_itself_may_accept_its_heartbeat_without_a_check() {
     let accepted_by = |server| {
-        let mut h = History::of(3);
+        let mut h = History::new(3);
         h.elect(0, 1, (0, 0), &[1, 2]);
         let heartbeat = h.append(0, 1, (3, 1), &[], 0);
         h.arrive(heartbeat, server);

@@ -105,7 +105,7 @@ struct Sent {
 
 impl History {
     /// A cluster without snapshots. All servers are in their first incarnations.
-    fn of(servers: usize) -> Self {
+    fn new(servers: usize) -> Self {
         Self::with(servers, SnapshotSource::Battery)
     }
 
@@ -186,7 +186,7 @@ impl History {
     fn save_with(&mut self, server: usize, snapshot: &[u8]) {
         let is_same = self.snapshots[server] == snapshot;
         let change = if is_same { SaveChange::RaftState } else { SaveChange::Snapshot };
-        self.known.servers[server].saved.note(change);
+        self.known.servers[server].saved.record(change);
         self.snapshots[server] = snapshot.to_vec();
         self.step(|known| known.saved(server, snapshot));
     }
@@ -197,7 +197,7 @@ impl History {
     }
 
     /// `server` asks for votes. Its log ends at `last`, an index and a term.
-    fn ask(&mut self, server: usize, term: u64, last: (u64, u64)) -> Sent {
+    fn request_votes(&mut self, server: usize, term: u64, last: (u64, u64)) -> Sent {
         let (last_log_index, last_log_term) = last;
         let args = VoteArgs { term, candidate_id: server, last_log_index, last_log_term };
         self.send(server, "request_vote", term, &args)
@@ -209,7 +209,7 @@ impl History {
 
     /// `server` asks `voter` for its vote. The voter saves its vote, and the reply is on its way.
     fn ask_and_vote(&mut self, server: usize, term: u64, last: (u64, u64), voter: usize) -> Sent {
-        let asked = self.ask(server, term, last);
+        let asked = self.request_votes(server, term, last);
         self.arrive(asked, voter);
         self.save(voter);
         self.vote(asked, voter, true);
@@ -331,7 +331,7 @@ impl History {
         self.step(|known| known.applied(who, index, command));
     }
 
-    fn tell(&mut self, server: usize, term: u64, is_leader: bool) {
+    fn return_state(&mut self, server: usize, term: u64, is_leader: bool) {
         let now = Duration::from_millis(self.millis);
         let who = self.who(server);
         let terms = self.known.servers[server].terms;

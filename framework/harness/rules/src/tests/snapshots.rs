@@ -107,7 +107,7 @@ fn a_reply_to_a_piece_of_a_snapshot_acknowledges_nothing() {
         h.save(2);
         h.install_pieces(0, 1, (2, 1), 2, count);
         h.save(2);
-        h.ask(2, 2, (0, 0));
+        h.request_votes(2, 2, (0, 0));
         h.is_accepted();
     }
 }
@@ -120,14 +120,14 @@ fn a_reply_to_a_whole_snapshot_acknowledges_it() {
     h.save_with(2, b"two");
     h.installed(sent, 2);
     h.save(2);
-    h.ask(2, 2, (0, 0));
+    h.request_votes(2, 2, (0, 0));
     h.breaks(Breach::CANDIDACY_HIDES_ENTRIES);
 }
 
 #[test]
 fn an_old_snapshot_explains_a_repeated_entry_better_than_an_old_commit_index() {
     let applies_3_after_4 = |gets_snapshot| {
-        let mut h = History::of(3);
+        let mut h = History::new(3);
         h.elect(0, 1, (0, 0), &[1]);
         h.replicate(0, 1, (0, 0), &[1, 1, 1, 1], 0, &[1]);
         let late = h.append(0, 1, (4, 1), &[], 2);

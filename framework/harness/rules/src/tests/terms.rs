@@ -6,21 +6,21 @@ use crate::Breach;
 
 /// Server 1 has shown term 5 to server 0, its leader.
 fn at_term_5() -> History {
-    let mut h = History::of(3);
+    let mut h = History::new(3);
     h.elect(0, 5, (0, 0), &[1]);
     h
 }
 
 #[test]
 fn a_reply_of_an_earlier_term_may_leave_late() {
-    let mut h = History::of(3);
+    let mut h = History::new(3);
     h.elect(0, 1, (0, 0), &[1]);
     let heartbeat = h.append(0, 1, (0, 0), &[], 0);
     h.arrive(heartbeat, 2);
     // Another thread still sends the reply while the server starts an election.
     h.save(2);
     h.save(2);
-    h.ask(2, 2, (0, 0));
+    h.request_votes(2, 2, (0, 0));
     h.accept(heartbeat, 2);
     h.is_accepted();
 }
@@ -29,7 +29,7 @@ fn a_reply_of_an_earlier_term_may_leave_late() {
 fn a_reply_of_a_lower_term_than_was_shown_before_is_named() {
     let mut h = at_term_5();
     h.save(2);
-    let asked = h.ask(2, 3, (0, 0));
+    let asked = h.request_votes(2, 3, (0, 0));
     h.arrive(asked, 1);
     h.reply(asked, 1, &VoteReply { term: 4, vote_granted: false });
     let found = h.breaks(Breach::TERM_FELL);
@@ -42,7 +42,7 @@ fn a_term_that_is_lost_in_a_crash_is_named() {
     let mut h = at_term_5();
     h.restart(1);
     h.save(1);
-    h.ask(1, 2, (0, 0));
+    h.request_votes(1, 2, (0, 0));
     let found = h.breaks(Breach::TERM_FORGOTTEN);
     assert!(found.expected.ends_with("before it crashed"), "{found}");
 }
@@ -53,9 +53,9 @@ fn a_reply_without_a_term_is_no_forgotten_term() {
     h.restart(1);
     h.save(1);
     h.save(1);
-    h.ask(1, 6, (0, 0));
+    h.request_votes(1, 6, (0, 0));
     h.save(2);
-    let asked = h.ask(2, 4, (0, 0));
+    let asked = h.request_votes(2, 4, (0, 0));
     h.arrive(asked, 1);
     h.reply(asked, 1, &VoteReply { term: 0, vote_granted: false });
     h.breaks(Breach::TERM_HIDDEN);
@@ -66,7 +66,7 @@ fn a_restarted_server_in_a_later_term_is_accepted() {
     let mut h = at_term_5();
     h.restart(1);
     h.save(1);
-    h.ask(1, 6, (0, 0));
+    h.request_votes(1, 6, (0, 0));
     h.is_accepted();
 }
 
@@ -74,15 +74,15 @@ fn a_restarted_server_in_a_later_term_is_accepted() {
 fn a_state_with_a_lower_term_than_the_messages_is_named() {
     let mut h = at_term_5();
     h.millis += 500;
-    h.tell(1, 4, false);
+    h.return_state(1, 4, false);
     h.breaks(Breach::TERM_FELL);
 }
 
 #[test]
 fn a_state_with_a_lower_term_than_the_last_state_is_named() {
     let mut h = at_term_5();
-    h.tell(1, 5, false);
-    h.tell(1, 4, false);
+    h.return_state(1, 5, false);
+    h.return_state(1, 4, false);
     h.breaks(Breach::TERM_FELL);
 }
 
@@ -90,10 +90,10 @@ fn a_state_with_a_lower_term_than_the_last_state_is_named() {
 fn a_crash_may_lose_a_term_that_no_message_has_shown() {
     for (term, is_lost) in [(5, false), (4, true)] {
         let mut h = at_term_5();
-        h.tell(1, 6, false);
+        h.return_state(1, 6, false);
         h.restart(1);
         h.millis += 500;
-        h.tell(1, term, false);
+        h.return_state(1, term, false);
         if is_lost {
             h.breaks(Breach::TERM_FORGOTTEN);
         } else {
@@ -106,17 +106,17 @@ fn a_crash_may_lose_a_term_that_no_message_has_shown() {
 #[test]
 fn a_state_that_is_updated_just_after_a_reply_is_accepted() {
     let mut h = at_term_5();
-    h.tell(1, 4, false);
-    h.tell(1, 5, false);
+    h.return_state(1, 4, false);
+    h.return_state(1, 5, false);
     h.is_accepted();
 }
 
 #[test]
 fn one_save_is_enough_for_the_terms_of_several_requests() {
-    let mut h = History::of(5);
+    let mut h = History::new(5);
     let asked = [1, 2, 3].map(|candidate| {
         h.save(candidate);
-        let asked = h.ask(candidate, candidate as u64, (0, 0));
+        let asked = h.request_votes(candidate, candidate as u64, (0, 0));
         h.arrive(asked, 4);
         asked
     });
@@ -131,7 +131,7 @@ fn one_save_is_enough_for_the_terms_of_several_requests() {
 fn a_vote_in_a_term_that_was_over_is_named() {
     let mut h = at_term_5();
     h.save(2);
-    let asked = h.ask(2, 3, (0, 0));
+    let asked = h.request_votes(2, 3, (0, 0));
     h.arrive(asked, 1);
     h.save(1);
     h.reply(asked, 1, &VoteReply { term: 5, vote_granted: true });
@@ -142,7 +142,7 @@ fn a_vote_in_a_term_that_was_over_is_named() {
 #[test]
 fn entries_accepted_in_a_term_that_was_over_are_named() {
     for (success, found) in [(false, None), (true, Some(Breach::STALE_LEADER_ACCEPTED))] {
-        let mut h = History::of(3);
+        let mut h = History::new(3);
         h.elect(2, 1, (0, 0), &[0]);
         let entries = h.append(2, 1, (0, 0), &[1], 0);
         h.elect(0, 2, (0, 0), &[1]);
@@ -158,7 +158,7 @@ fn a_refusal_in_a_leaders_own_term_is_accepted() {
     // A sticky leader refuses a candidate of a later term, and stays in its own.
     let mut h = at_term_5();
     h.save(2);
-    let asked = h.ask(2, 6, (0, 0));
+    let asked = h.request_votes(2, 6, (0, 0));
     h.arrive(asked, 0);
     h.reply(asked, 0, &VoteReply { term: 5, vote_granted: false });
     h.is_accepted();
@@ -178,28 +178,28 @@ fn a_reply_to_a_leader_in_the_term_before_is_accepted() {
 
 #[test]
 fn a_term_shown_before_anything_was_saved_is_named() {
-    let mut h = History::of(3);
-    h.ask(0, 1, (0, 0));
+    let mut h = History::new(3);
+    h.request_votes(0, 1, (0, 0));
     h.breaks(Breach::UNSAVED_TERM);
 }
 
 #[test]
 fn each_term_shown_needs_a_save() {
-    let mut h = History::of(3);
+    let mut h = History::new(3);
     h.save(0);
-    h.ask(0, 1, (0, 0));
-    h.ask(0, 2, (0, 0));
+    h.request_votes(0, 1, (0, 0));
+    h.request_votes(0, 2, (0, 0));
     h.breaks(Breach::UNSAVED_TERM);
 }
 
 #[test]
-fn a_refusal_that_hides_its_term_breaks_only_the_letter() {
+fn a_refusal_that_hides_its_term_is_only_a_deviation() {
     for told in [0, 3] {
         let mut h = at_term_5();
         h.save(2);
-        let asked = h.ask(2, 3, (0, 0));
+        let asked = h.request_votes(2, 3, (0, 0));
         h.arrive(asked, 1);
         h.reply(asked, 1, &VoteReply { term: told, vote_granted: false });
-        assert_eq!(h.breaks(Breach::TERM_HIDDEN).breach.severity, crate::Severity::Letter);
+        assert_eq!(h.breaks(Breach::TERM_HIDDEN).breach.severity, crate::Severity::Deviation);
     }
 }

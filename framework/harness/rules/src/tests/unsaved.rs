@@ -6,7 +6,7 @@ use crate::Breach;
 
 /// Server 0 has led term 1, and only servers 3 and 4 have its two entries. Server 1 leads term 2.
 fn lost_by_the_leader() -> History {
-    let mut h = History::of(5);
+    let mut h = History::new(5);
     h.elect(0, 1, (0, 0), &[3, 4]);
     h.replicate(0, 1, (0, 0), &[1, 1], 0, &[3, 4]);
     h.restart(0);
@@ -23,7 +23,7 @@ fn commit_the_lost_entries(h: &mut History, voter: usize) {
 
 /// The `slow` followers acknowledge an entry of term 1 after term 2 has committed another one.
 fn acknowledged_late(slow: &[usize]) -> History {
-    let mut h = History::of(5);
+    let mut h = History::new(5);
     h.elect(0, 1, (0, 0), &[3, 4]);
     let calls = Vec::from_iter(slow.iter().map(|&to| (h.append(0, 1, (0, 0), &[1], 0), to)));
     for &(call, follower) in &calls {

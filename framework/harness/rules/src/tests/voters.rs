@@ -113,7 +113,7 @@ fn a_side_may_commit_if_one_safe_step_gives_it_a_majority() {
 #[test]
 fn two_of_five_servers_may_elect_and_commit_only_if_the_voters_can_change() {
     let run = |has_fixed_voters| {
-        let mut h = History::of(5);
+        let mut h = History::new(5);
         h.known.has_fixed_voters = has_fixed_voters;
         h.elect(0, 1, (0, 0), &[1]);
         h.replicate(0, 1, (0, 0), &[1], 0, &[1]);
@@ -127,9 +127,9 @@ fn two_of_five_servers_may_elect_and_commit_only_if_the_voters_can_change() {
 #[test]
 fn only_the_author_holds_an_entry_that_no_message_has_shown() {
     let run = |follower| {
-        let mut h = History::of(3);
+        let mut h = History::new(3);
         h.known.has_fixed_voters = false;
-        h.tell(0, 1, true);
+        h.return_state(0, 1, true);
         h.save(1);
         h.replicate(1, 2, (9, 1), &[2], 9, &[follower]);
         h

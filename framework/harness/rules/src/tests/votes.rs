@@ -10,23 +10,23 @@ use crate::Breach;
 
 #[test]
 fn an_election_and_its_heartbeats_are_accepted() {
-    let mut h = History::of(3);
+    let mut h = History::new(3);
     h.elect(0, 1, (0, 0), &[1]);
     h.append(0, 1, (0, 0), &[], 0);
-    h.tell(0, 1, true);
+    h.return_state(0, 1, true);
     h.is_accepted();
 }
 
 #[test]
 fn a_vote_granted_again_to_the_same_candidate_is_accepted() {
-    let mut h = History::of(3);
+    let mut h = History::new(3);
     h.elect(0, 1, (0, 0), &[1, 1, 2]);
     h.is_accepted();
 }
 
 #[test]
 fn two_candidates_with_the_vote_of_one_server_are_named() {
-    let mut h = History::of(3);
+    let mut h = History::new(3);
     h.elect(0, 1, (0, 0), &[2]);
     h.elect(1, 1, (0, 0), &[2]);
     let found = h.breaks(Breach::TWO_VOTES);
@@ -39,11 +39,11 @@ fn two_candidates_with_the_vote_of_one_server_are_named() {
 
 #[test]
 fn a_candidate_that_votes_for_another_is_named() {
-    let mut h = History::of(3);
+    let mut h = History::new(3);
     h.elect(0, 1, (0, 0), &[]);
-    let asked = h.ask(0, 1, (0, 0));
+    let asked = h.request_votes(0, 1, (0, 0));
     h.elect(1, 1, (0, 0), &[]);
-    h.ask(1, 1, (0, 0));
+    h.request_votes(1, 1, (0, 0));
     h.arrive(asked, 1);
     h.save(1);
     h.vote(asked, 1, true);
@@ -52,7 +52,7 @@ fn a_candidate_that_votes_for_another_is_named() {
 
 #[test]
 fn a_vote_that_is_lost_in_a_crash_is_named() {
-    let mut h = History::of(3);
+    let mut h = History::new(3);
     h.elect(0, 1, (0, 0), &[2]);
     h.restart(2);
     h.elect(1, 1, (0, 0), &[2]);
@@ -61,21 +61,21 @@ fn a_vote_that_is_lost_in_a_crash_is_named() {
 
 #[test]
 fn a_server_that_stands_in_an_earlier_term_again_has_forgotten_its_state() {
-    let mut h = History::of(3);
+    let mut h = History::new(3);
     h.elect(0, 1, (0, 0), &[2]);
     h.restart(2);
     h.save(2);
-    h.ask(2, 1, (0, 0));
+    h.request_votes(2, 1, (0, 0));
     let found = h.breaks(Breach::STATE_FORGOTTEN);
     assert_eq!(found.rules()[..2], ["P1", "P3"], "it had saved its state: {found}");
 }
 
 #[test]
 fn a_vote_that_was_not_saved_is_named() {
-    let mut h = History::of(3);
+    let mut h = History::new(3);
     h.save(0);
     h.save(1);
-    let asked = h.ask(0, 1, (0, 0));
+    let asked = h.request_votes(0, 1, (0, 0));
     h.arrive(asked, 1);
     h.vote(asked, 1, true);
     h.breaks(Breach::UNSAVED_VOTE);
@@ -83,10 +83,10 @@ fn a_vote_that_was_not_saved_is_named() {
 
 #[test]
 fn a_vote_saved_for_an_earlier_request_of_the_same_candidacy_is_accepted() {
-    let mut h = History::of(3);
+    let mut h = History::new(3);
     h.save(0);
-    let first = h.ask(0, 1, (0, 0));
-    let again = h.ask(0, 1, (0, 0));
+    let first = h.request_votes(0, 1, (0, 0));
+    let again = h.request_votes(0, 1, (0, 0));
     h.arrive(first, 1);
     h.save(1);
     h.arrive(again, 1);
@@ -97,11 +97,11 @@ fn a_vote_saved_for_an_earlier_request_of_the_same_candidacy_is_accepted() {
 
 #[test]
 fn a_vote_saved_when_a_reply_named_the_candidate_is_accepted() {
-    let mut h = History::of(3);
+    let mut h = History::new(3);
     h.save(0);
-    let later = h.ask(0, 2, (0, 0));
+    let later = h.request_votes(0, 2, (0, 0));
     h.save(1);
-    let earlier = h.ask(1, 1, (0, 0));
+    let earlier = h.request_votes(1, 1, (0, 0));
     h.arrive(earlier, 0);
     h.reply(earlier, 0, &super::VoteReply { term: 2, vote_granted: false });
     h.deliver(earlier);
@@ -113,12 +113,12 @@ fn a_vote_saved_when_a_reply_named_the_candidate_is_accepted() {
 
 #[test]
 fn a_vote_saved_when_a_scenario_asked_for_it_is_accepted() {
-    let mut h = History::of(3);
+    let mut h = History::new(3);
     let asked = h.ask_for_scenario(0, 1, 1);
     h.save(1);
     h.vote(asked, 1, true);
     h.save(0);
-    let again = h.ask(0, 1, (0, 0));
+    let again = h.request_votes(0, 1, (0, 0));
     h.arrive(again, 1);
     h.vote(again, 1, true);
     h.is_accepted();
@@ -126,7 +126,7 @@ fn a_vote_saved_when_a_scenario_asked_for_it_is_accepted() {
 
 #[test]
 fn an_unsaved_vote_for_a_scenario_is_named() {
-    let mut h = History::of(3);
+    let mut h = History::new(3);
     h.save(1);
     let asked = h.ask_for_scenario(0, 1, 1);
     h.vote(asked, 1, true);
@@ -135,7 +135,7 @@ fn an_unsaved_vote_for_a_scenario_is_named() {
 
 #[test]
 fn a_leader_with_half_of_the_votes_is_named() {
-    let mut h = History::of(4);
+    let mut h = History::new(4);
     h.elect(0, 1, (0, 0), &[1]);
     h.append(0, 1, (0, 0), &[], 0);
     let found = h.breaks(Breach::LEADER_WITHOUT_VOTES);
@@ -148,20 +148,20 @@ fn a_leader_with_half_of_the_votes_is_named() {
 
 #[test]
 fn a_vote_that_is_still_under_way_does_not_count() {
-    let mut h = History::of(3);
+    let mut h = History::new(3);
     h.save(0);
     h.ask_and_vote(0, 1, (0, 0), 1);
-    h.tell(0, 1, true);
+    h.return_state(0, 1, true);
     h.breaks(Breach::LEADER_WITHOUT_VOTES);
 }
 
 #[test]
 fn a_vote_of_an_earlier_term_does_not_count() {
-    let mut h = History::of(3);
+    let mut h = History::new(3);
     h.save(0);
     let voted = h.ask_and_vote(0, 1, (0, 0), 1);
     h.save(0);
-    h.ask(0, 2, (0, 0));
+    h.request_votes(0, 2, (0, 0));
     h.deliver(voted);
     h.append(0, 2, (0, 0), &[], 0);
     h.breaks(Breach::LATE_VOTE_COUNTED);
@@ -169,7 +169,7 @@ fn a_vote_of_an_earlier_term_does_not_count() {
 
 #[test]
 fn two_leaders_of_one_term_are_named() {
-    let mut h = History::of(3);
+    let mut h = History::new(3);
     h.elect(0, 1, (0, 0), &[1]);
     h.append(0, 1, (0, 0), &[], 0);
     h.append(2, 1, (0, 0), &[], 0);
@@ -178,47 +178,47 @@ fn two_leaders_of_one_term_are_named() {
     let found = h.found.take().expect("the checkers name it");
     assert!(matches!(found.breach, Breach::LEADS_OTHER_TERM | Breach::UNSAVED_TERM), "{found}");
 
-    let mut h = History::of(3);
+    let mut h = History::new(3);
     h.elect(0, 1, (0, 0), &[1]);
     h.append(0, 1, (0, 0), &[], 0);
     h.save(2);
     h.append(2, 1, (0, 0), &[], 0);
     h.breaks(Breach::LEADS_OTHER_TERM);
 
-    let mut h = History::of(3);
+    let mut h = History::new(3);
     h.elect(0, 1, (0, 0), &[1]);
     h.append(0, 1, (0, 0), &[], 0);
     h.save(2);
-    h.ask(2, 1, (0, 0));
+    h.request_votes(2, 1, (0, 0));
     h.append(2, 1, (0, 0), &[], 0);
     h.breaks(Breach::TWO_LEADERS);
 }
 
 #[test]
 fn a_claim_to_lead_the_term_of_another_leader_is_harm() {
-    let mut h = History::of(3);
+    let mut h = History::new(3);
     h.elect(0, 1, (0, 0), &[1]);
     h.append(0, 1, (0, 0), &[], 0);
-    h.tell(0, 1, true);
-    h.tell(2, 1, false);
+    h.return_state(0, 1, true);
+    h.return_state(2, 1, false);
     h.is_accepted();
-    h.tell(2, 1, true);
+    h.return_state(2, 1, true);
     assert!(h.breaks(Breach::CLAIMS_OTHER_TERM).breach.is_harm(), "a service believes it");
 }
 
 #[test]
 fn heartbeats_that_leave_after_a_later_candidacy_are_accepted() {
-    let mut h = History::of(3);
+    let mut h = History::new(3);
     h.elect(0, 1, (0, 0), &[1]);
     h.save(0);
-    h.ask(0, 2, (0, 0));
+    h.request_votes(0, 2, (0, 0));
     h.append(0, 1, (0, 0), &[], 0);
     h.is_accepted();
 }
 
 #[test]
 fn a_server_that_still_leads_after_a_restart_is_named() {
-    let mut h = History::of(3);
+    let mut h = History::new(3);
     h.elect(0, 1, (0, 0), &[1]);
     h.append(0, 1, (0, 0), &[], 0);
     h.restart(0);
@@ -237,7 +237,7 @@ struct PreVoteArgs {
 
 #[test]
 fn a_pre_vote_is_not_checked() {
-    let mut h = History::of(3);
+    let mut h = History::new(3);
     for candidate_id in [0, 1] {
         let args = PreVoteArgs {
             term: 1,
@@ -259,7 +259,7 @@ fn a_pre_vote_is_not_checked() {
 
 #[test]
 fn votes_are_checked_if_pre_votes_have_another_method() {
-    let mut h = History::of(3);
+    let mut h = History::new(3);
     for candidate_id in [0, 1] {
         let args = VoteArgs { term: 1, candidate_id, last_log_index: 0, last_log_term: 0 };
         let asked = h.send(candidate_id, "pre_vote", 1, &args);
@@ -268,14 +268,14 @@ fn votes_are_checked_if_pre_votes_have_another_method() {
         h.deliver(asked);
     }
     h.save(0);
-    h.ask(0, 1, (0, 0));
+    h.request_votes(0, 1, (0, 0));
     h.append(0, 1, (0, 0), &[], 0);
     h.breaks(Breach::LEADER_WITHOUT_VOTES);
 }
 
 #[test]
 fn votes_of_leaders_are_not_checked_if_they_cannot_be_read() {
-    let mut h = History::of(3);
+    let mut h = History::new(3);
     h.save(0);
     let args = AppendArgs {
         term: 1,
@@ -297,15 +297,15 @@ fn three_lost_elections(candidates: &[usize], last: (u64, u64)) -> Option<Breach
 
 /// Like `three_lost_elections`, but each candidate sends this number of requests.
 fn lost_elections(candidates: &[usize], last: (u64, u64), requests: u64) -> Option<Breach> {
-    let mut h = History::of(3);
+    let mut h = History::new(3);
     h.elect(0, 1, (0, 0), &[2]);
     h.replicate(0, 1, (0, 0), &[1], 0, &[2]);
     for term in 2..=4 {
         for candidate in candidates {
             h.save(*candidate);
-            let asked = h.ask(*candidate, term, last);
+            let asked = h.request_votes(*candidate, term, last);
             for _ in 1..requests {
-                h.ask(*candidate, term, last);
+                h.request_votes(*candidate, term, last);
             }
             h.arrive(asked, 2);
             h.save(2);
@@ -333,7 +333,7 @@ fn a_candidate_that_waits_for_one_vote_before_it_asks_for_the_next_is_named() {
 
 #[test]
 fn servers_that_wait_for_seconds_before_they_stand_are_named() {
-    let mut h = History::of(3);
+    let mut h = History::new(3);
     h.elect(0, 1, (0, 0), &[1]);
     let late = |begin, end| {
         let found =
@@ -347,7 +347,7 @@ fn servers_that_wait_for_seconds_before_they_stand_are_named() {
 
 #[test]
 fn a_leader_hears_of_a_later_term_even_from_a_reply_without_a_term() {
-    let mut h = History::of(3);
+    let mut h = History::new(3);
     h.elect(0, 1, (0, 0), &[1]);
     let heartbeat = h.append(0, 1, (0, 0), &[], 0);
     h.elect(2, 2, (0, 0), &[1]);
@@ -366,12 +366,12 @@ fn a_candidate_whose_log_is_behind_may_be_refused_forever() {
 
 #[test]
 fn a_server_that_refuses_an_old_log_and_later_votes_for_one_has_a_wrong_log() {
-    let mut h = History::of(3);
+    let mut h = History::new(3);
     h.elect(0, 1, (0, 0), &[2]);
     h.replicate(0, 1, (0, 0), &[1, 1], 0, &[2]);
     for (term, is_granted) in [(2, false), (3, true)] {
         h.save(1);
-        let asked = h.ask(1, term, (0, 0));
+        let asked = h.request_votes(1, term, (0, 0));
         h.arrive(asked, 2);
         h.save(2);
         h.vote(asked, 2, is_granted);

@@ -221,7 +221,7 @@ impl Trace {
         let message = &transit.event.message;
         let place = self.calls.len();
         let (from, to) = transit.parties();
-        let mut rpc = transit.request().map_or(Rpc::Other, Rpc::of);
+        let mut rpc = transit.request().map_or(Rpc::Other, Rpc::from_request);
         let mut terms = SmallVec::new();
         let entry = match transit.request() {
             Some(

@@ -107,14 +107,15 @@ fn differing_keys<'a>(
 /// Formats both values, and replaces the items that they share by a count.
 fn without_common_items(old: &Compound<'_>, new: &Compound<'_>) -> [String; 2] {
     let (open, close) = old.bracket.symbols();
-    let sides = if old.bracket == Bracket::Curly { of_sets(old, new) } else { of_lists(old, new) };
+    let sides =
+        if old.bracket == Bracket::Curly { diff_sets(old, new) } else { diff_lists(old, new) };
     sides.map(|mut parts| {
         parts.retain(|part| !part.is_empty());
         format!("{}{open}{}{close}", without_middle(old.name, VALUE_CHARS), parts.join(", "))
     })
 }
 
-fn of_lists(old: &Compound<'_>, new: &Compound<'_>) -> [Vec<String>; 2] {
+fn diff_lists(old: &Compound<'_>, new: &Compound<'_>) -> [Vec<String>; 2] {
     let head = old.items.iter().zip(&new.items).take_while(|(old, new)| old == new).count();
     let old = &old.items[head..];
     let new = &new.items[head..];
@@ -125,7 +126,7 @@ fn of_lists(old: &Compound<'_>, new: &Compound<'_>) -> [Vec<String>; 2] {
     })
 }
 
-fn of_sets(old: &Compound<'_>, new: &Compound<'_>) -> [Vec<String>; 2] {
+fn diff_sets(old: &Compound<'_>, new: &Compound<'_>) -> [Vec<String>; 2] {
     [(old, new), (new, old)].map(|(set, other)| {
         let others = BTreeSet::from_iter(other.items.iter().map(|it| (it.key, it.value)));
         let mut own = set.items.clone();

@@ -8,10 +8,10 @@
 //! | contended lock, channel, join of std; a wait in the system | `active/examine.rs` | the same |
 //! | stack overflow of a coroutine | `active/signals.rs` | the same |
 //! | std's `thread::spawn` | `active/interposed/spawn.rs` | ends as `ForeignThread`, with the line |
-//! | std's `Instant::now`, `SystemTime::now`, `thread::sleep` | `active/interposed/clock.rs` | goes on in virtual time, with a finding |
+//! | std's `Instant::now`, `SystemTime::now`, `thread::sleep` | `active/interposed/clock.rs` | goes on in virtual time, with a warning |
 //! | order of `HashMap`s, generators seeded by the system | `active/interposed/random.rs` | goes on, decided by the seed |
 //!
-//! A *finding* is something suspicious that does not end the run. The outcome of the run lists it.
+//! A *warning* is something suspicious that does not end the run. The outcome of the run lists it.
 //!
 //! The safety net works on Linux with glibc, dynamically linked, on x86-64 and AArch64. All other
 //! platforms use `absent.rs`, which does nothing.

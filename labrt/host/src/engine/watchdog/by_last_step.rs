@@ -8,7 +8,7 @@ use std::time::{Duration, Instant};
 
 use super::examiner::{Examiner, Suspicion, Waits};
 use crate::engine::last_step::{LastStep, Running};
-use crate::failure::{Failure, FailureKind};
+use crate::run_error::{RunError, RunErrorKind};
 
 /// If the locks of stdout and stderr take longer than this, some thread was writing.
 const FREE_LOCK_MAX: Duration = Duration::from_millis(1);
@@ -53,7 +53,7 @@ impl Examiner for ByLastStep {
             ),
             Suspicion::Overflowed => return,
         };
-        let mut failure = Failure::of_the_run(FailureKind::Stuck, message);
+        let mut failure = RunError::without_thread(RunErrorKind::Stuck, message);
         failure.at = self.last_step.time();
         if let Some(Running { name, machine, .. }) = running {
             failure.thread = Some(name);

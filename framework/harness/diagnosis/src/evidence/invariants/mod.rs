@@ -19,7 +19,7 @@ use std::ops::RangeInclusive;
 use lab_messages::GroupIndex;
 use lab_rules::{Trail, Violation};
 use lab_trace::{ActionKind, line_of};
-use labrt_host::FailureKind;
+use labrt_host::RunErrorKind;
 
 use self::step::{Broken, Damage, Origin};
 use super::acts::RECENTLY;
@@ -28,29 +28,29 @@ use crate::link::Harm;
 use crate::rule_id::RuleId::{self, *};
 
 /// The rules that a step can break if it leaves a wrong term or vote.
-const OF_TERMS: [RuleId; 9] = [E3, E5, E8, E10, L2, L3, P1, P2, P3];
+const TERM_RULES: [RuleId; 9] = [E3, E5, E8, E10, L2, L3, P1, P2, P3];
 /// The rules that a step can break if it leaves a wrong log, commit index or match index.
-const OF_ENTRIES: [RuleId; 18] =
+const ENTRY_RULES: [RuleId; 18] =
     [A1, A2, A5, A6, A7, C1, C2, C3, C5, C6, E6, E12, L5, N4, N6, R1, R2, S4];
 /// The rules that a step can break if the commit index or the last applied index falls.
-const OF_APPLYING: [RuleId; 6] = [A7, C3, N3, N4, N8, N9];
+const APPLY_RULES: [RuleId; 6] = [A7, C3, N3, N4, N8, N9];
 
 impl FailedRun<'_> {
     /// Begins the trail with the first violation that is linked to the harm, if there is one.
-    pub(super) fn tell_broken_invariant(&mut self, violation: Option<&Violation>, harm: &Harm) {
+    pub(super) fn add_broken_invariant(&mut self, violation: Option<&Violation>, harm: &Harm) {
         let Some(broken) = self.first_linked(violation, harm) else { return };
         let first = broken.cause.as_deref().unwrap_or(&broken);
-        let line = self.tell_broken(first);
+        let line = self.add_broken(first);
         if broken.cause.is_some() {
-            self.tell_broken(&broken);
+            self.add_broken(&broken);
         }
         self.timeline.focus_on(line.clone());
         self.timeline.settle();
         self.evidence.wrong_write = line;
         let fitting: &[RuleId] = match first.damage {
-            Damage::Terms(_) => &OF_TERMS,
-            Damage::Entries(_) | Damage::MatchIndex(_) => &OF_ENTRIES,
-            Damage::Applied(_) => &OF_APPLYING,
+            Damage::Terms(_) => &TERM_RULES,
+            Damage::Entries(_) | Damage::MatchIndex(_) => &ENTRY_RULES,
+            Damage::Applied(_) => &APPLY_RULES,
         };
         self.evidence.fitting_rules = Some(fitting.iter().copied().chain(first.rule).collect());
         self.evidence.rule_of_write = first.rule;
@@ -58,7 +58,7 @@ impl FailedRun<'_> {
     }
 
     fn first_linked(&self, violation: Option<&Violation>, harm: &Harm) -> Option<Broken> {
-        let is_panic = self.failure.kind == FailureKind::Panic;
+        let is_panic = self.failure.kind == RunErrorKind::Panic;
         if violation.is_none() && !is_panic {
             return None;
         }
@@ -95,12 +95,15 @@ impl FailedRun<'_> {
         let lacks_entry = violation.is_some_and(|it| it.breach.trail == Trail::Entry);
         match &broken.damage {
             Damage::Terms(terms) => {
-                is_safety && violation.is_some() && has_any(&OF_TERMS) && terms.contains(&harm.term)
+                is_safety
+                    && violation.is_some()
+                    && has_any(&TERM_RULES)
+                    && terms.contains(&harm.term)
             }
             Damage::Entries(indexes) if is_safety => match harm.index {
                 Some(index) => indexes.contains(&index),
                 None => {
-                    has_any(&OF_ENTRIES)
+                    has_any(&ENTRY_RULES)
                         && (is_own && is_lasting || self.has_replaced(group, indexes))
                 }
             },
@@ -134,36 +137,36 @@ impl FailedRun<'_> {
     }
 
     /// Adds the step of `broken` and its description to the trail. Returns the line of that step.
-    fn tell_broken(&mut self, broken: &Broken) -> Option<String> {
+    fn add_broken(&mut self, broken: &Broken) -> Option<String> {
         let line = match broken.origin {
-            Origin::Section(place) => self.tell_write_of(broken, place),
+            Origin::Section(place) => self.add_write_of(broken, place),
             Origin::Unsaved(place) => {
-                let line = self.tell_write_of(broken, place);
+                let line = self.add_write_of(broken, place);
                 // The same step may have saved before that write, and the trail then shows that save too.
                 let name = self.name(broken.server);
                 let text = format!(
                     "{name} saved nothing between its change of {} and its crash",
                     broken.path
                 );
-                self.tell_timeless(broken.server, text, None);
-                self.tell_restart(broken.server, broken.at, None);
+                self.add_timeless_sentence(broken.server, text, None);
+                self.add_restart(broken.server, broken.at, None);
                 line
             }
             Origin::Restart => self.blame_restart(broken.server, broken.at),
         };
-        self.tell_timeless(broken.server, broken.words.clone(), None);
+        self.add_timeless_sentence(broken.server, broken.words.clone(), None);
         line
     }
 
     /// Adds the section with the index `place` to the trail. Returns the line that wrote the wrong
     /// field.
-    fn tell_write_of(&mut self, broken: &Broken, place: usize) -> Option<String> {
+    fn add_write_of(&mut self, broken: &Broken, place: usize) -> Option<String> {
         let section = &self.trace.states.as_ref()?.sections[place];
         if !self.has_shown_state() {
             // Only the line of the save is known, which all steps may share.
             let source = self.trace.line_of_thread(self.receiver_of(section.trigger?)?);
             let line = self.line_in(Some(place), Line::passed(source.clone()));
-            self.tell_trigger_at(broken.server, section.trigger?, Some(line));
+            self.add_trigger_at(broken.server, section.trigger?, Some(line));
             return source;
         }
         let changes = section.changes();
@@ -174,7 +177,7 @@ impl FailedRun<'_> {
         let source = write.or(change.and_then(|change| change.source.clone())).or(last);
         let line = Line { path: Some(broken.path.clone()), ..source.clone().into() };
         let line = self.line_in(Some(place), line);
-        self.tell_trigger_at(broken.server, section.trigger?, Some(line));
+        self.add_trigger_at(broken.server, section.trigger?, Some(line));
         source
     }
 }

@@ -35,8 +35,8 @@ impl FailedRun<'_> {
     ) -> Option<Broken> {
         let (first, _) = restored.before.first()?;
         let (last, crashed) = restored.before.last()?;
-        let before = PaperState::of(crashed.after()?);
-        let log = PaperState::of(restored.after?.1.after()?).entries()?;
+        let before = PaperState::new(crashed.after()?);
+        let log = PaperState::new(restored.after?.1.after()?).entries()?;
         if before.entries()?.value == log.value {
             return None;
         }

@@ -76,7 +76,7 @@ impl Step<'_> {
         &self,
         read: impl Fn(&PaperState<'_>) -> T,
     ) -> Option<Place> {
-        let value = |version: &Version| read(&PaperState::of(&version.fields));
+        let value = |version: &Version| read(&PaperState::new(&version.fields));
         self.section.versions.windows(2).rfind(|pair| value(&pair[0]) != value(&pair[1]))?[1].place
     }
 
@@ -108,13 +108,13 @@ impl<'a> FailedRun<'a> {
             if server.group() != Some(group) || !section.has_changes() || thread.name == "make" {
                 return None;
             }
-            let after = PaperState::of(section.after()?);
+            let after = PaperState::new(section.after()?);
             let term = after.term()?.value;
             Some(Step {
                 server,
                 place,
                 section,
-                before: PaperState::of(section.before()?),
+                before: PaperState::new(section.before()?),
                 after,
                 term,
             })

@@ -45,7 +45,7 @@ impl FailedRun<'_> {
         restored: &Restored<'_>,
     ) -> Option<Broken> {
         let (_, make) = restored.after?;
-        let state = PaperState::of(make.after()?);
+        let state = PaperState::new(make.after()?);
         let (path, text, damage) = self.contradiction(server, at, &state)?;
         let last_save = self.last_save(server, at).map(|save| save.at);
         let last_write = restored.before.iter().rev().find_map(|(place, section)| {

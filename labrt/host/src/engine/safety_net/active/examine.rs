@@ -9,7 +9,7 @@ use super::signals::ASK;
 use crate::backtraces::{self, LabFrame};
 use crate::engine::state::Engine;
 use crate::engine::watchdog::examiner::{Examiner, Suspicion, Waits};
-use crate::failure::FailureKind;
+use crate::run_error::RunErrorKind;
 
 /// How often the watchdog tries to find the thread outside the engine, where it can read the
 /// thread's name. The limit counts tries and not time, because the first try takes seconds on a
@@ -78,7 +78,7 @@ fn examine(heartbeat: &Heartbeat, engine: EngineAddress, why: Suspicion) {
             if heartbeat.mailbox.has_overflowed() || can_be_named && !lives {
                 // SAFETY: the thread stands still, see `EngineAddress`.
                 let engine = (!place.is_in_engine).then(|| unsafe { &*engine.0 });
-                tell(heartbeat, engine, why, &backtraces::lab_frames(&addresses));
+                report_and_exit(heartbeat, engine, why, &backtraces::lab_frames(&addresses));
             }
             heartbeat.mailbox.go_on();
             if lives {
@@ -125,7 +125,12 @@ impl Place {
 }
 
 /// Ends the process with a message that gives the suspicion and the line of lab code.
-fn tell(heartbeat: &Heartbeat, engine: Option<&Engine>, why: Suspicion, frames: &[LabFrame]) -> ! {
+fn report_and_exit(
+    heartbeat: &Heartbeat,
+    engine: Option<&Engine>,
+    why: Suspicion,
+    frames: &[LabFrame],
+) -> ! {
     let has_overflowed = heartbeat.mailbox.has_overflowed();
     let frame = if has_overflowed {
         backtraces::recurring_frame(frames)
@@ -151,6 +156,6 @@ fn tell(heartbeat: &Heartbeat, engine: Option<&Engine>, why: Suspicion, frames: 
             heartbeat.stack_bytes >> 10
         ),
     };
-    let kind = if has_overflowed { FailureKind::StackOverflow } else { FailureKind::Stuck };
+    let kind = if has_overflowed { RunErrorKind::StackOverflow } else { RunErrorKind::Stuck };
     end_process(heartbeat, engine, kind, message, frames)
 }

@@ -89,7 +89,7 @@ impl Mailbox {
     /// Writes the return addresses of the thread, which the signal interrupted at `struck_at`. Then
     /// waits for the watchdog, with `state` as the reason. Returns `true` when it may go on, and
     /// `false` if the watchdog is blocked.
-    pub(super) fn stand_still(&self, state: u32, struck_at: usize) -> bool {
+    pub(super) fn pause(&self, state: u32, struck_at: usize) -> bool {
         self.leave_addresses(struck_at);
         // If the watchdog has given up its question meanwhile, it would never let the thread go on.
         let answer = |now| (now == ASKED || state == OVERFLOWED).then_some(state);
@@ -151,7 +151,7 @@ mod tests {
     #[test]
     fn a_thread_that_answers_too_late_goes_on() {
         let mailbox = Mailbox::default();
-        assert!(mailbox.stand_still(STANDS_STILL, 0));
+        assert!(mailbox.pause(STANDS_STILL, 0));
         assert_eq!(mailbox.state.load(Ordering::Acquire), IDLE, "it can be asked again");
     }
 

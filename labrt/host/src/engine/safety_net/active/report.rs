@@ -7,18 +7,18 @@ use super::heartbeat::Heartbeat;
 use crate::backtraces::{self, LabFrame};
 use crate::engine::state::Engine;
 use crate::engine::task_id::NOBODY;
-use crate::failure::{Failure, FailureKind};
+use crate::run_error::{RunError, RunErrorKind};
 
 /// Prints the failure of the stopped thread, with `frames` as its backtrace, and ends the process.
 /// The message names the thread if `engine` is given, and the thread was not stopped inside it.
 pub(super) fn end_process(
     heartbeat: &Heartbeat,
     engine: Option<&Engine>,
-    kind: FailureKind,
+    kind: RunErrorKind,
     message: String,
     frames: &[LabFrame],
 ) -> ! {
-    let mut failure = Failure::of_the_run(kind, message);
+    let mut failure = RunError::without_thread(kind, message);
     failure.backtrace = (!frames.is_empty()).then(|| backtraces::in_lines(frames));
     if let Some(engine) = engine
         && !engine.is_in_use()
@@ -39,9 +39,9 @@ pub(super) fn end_process(
 /// nothing.
 pub(super) fn end_process_unnamed(heartbeat: &Heartbeat, has_overflowed: bool) -> ! {
     let (kind, fact) = if has_overflowed {
-        (FailureKind::StackOverflow, "a lab thread's stack is used up")
+        (RunErrorKind::StackOverflow, "a lab thread's stack is used up")
     } else {
-        (FailureKind::Stuck, "a lab thread loops or waits forever")
+        (RunErrorKind::Stuck, "a lab thread loops or waits forever")
     };
     let mut text = [0; 512];
     let mut rest = &mut text[..];

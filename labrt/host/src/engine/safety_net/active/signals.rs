@@ -89,7 +89,7 @@ extern "C" fn on_question(_signal: c_int, _info: *mut libc::siginfo_t, context: 
     // it is restored. The context comes from the kernel.
     unsafe {
         let errno = *libc::__errno_location();
-        stand_still(STANDS_STILL, &watched.heartbeat, registers(context).instruction);
+        pause(STANDS_STILL, &watched.heartbeat, registers(context).instruction);
         *libc::__errno_location() = errno;
     }
 }
@@ -101,7 +101,7 @@ extern "C" fn on_fault(signal: c_int, info: *mut libc::siginfo_t, context: *mut 
         stack::is_on_a_coroutine() && address.abs_diff(registers.stack_pointer) < NEAR_BYTES;
     match watched::get() {
         Some(watched) if is_overflow => {
-            stand_still(OVERFLOWED, &watched.heartbeat, registers.instruction);
+            pause(OVERFLOWED, &watched.heartbeat, registers.instruction);
         }
         _ => {
             // The instruction runs again, and its fault goes to the previous handler.
@@ -115,8 +115,8 @@ extern "C" fn on_fault(signal: c_int, info: *mut libc::siginfo_t, context: *mut 
     }
 }
 
-fn stand_still(state: u32, heartbeat: &Heartbeat, struck_at: usize) {
-    if !heartbeat.mailbox.stand_still(state, struck_at) {
+fn pause(state: u32, heartbeat: &Heartbeat, struck_at: usize) {
+    if !heartbeat.mailbox.pause(state, struck_at) {
         report::end_process_unnamed(heartbeat, state == OVERFLOWED);
     }
 }

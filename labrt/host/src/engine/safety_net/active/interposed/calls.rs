@@ -1,12 +1,12 @@
 //! Decides whether an intercepted call of libc comes from lab code or from the framework, and
-//! records the calls of lab code as findings.
+//! records the calls of lab code as warnings.
 
 use crate::backtraces;
 use crate::engine::current;
 use crate::engine::own_work::{framework, in_framework};
 use crate::engine::safety_net::active::watched;
 use crate::engine::state::Engine;
-use crate::failure::FindingKind;
+use crate::run_error::WarningKind;
 
 /// How many stack frames may lie between lab code and an intercepted function.
 const DEPTH_MAX: usize = 40;
@@ -45,8 +45,8 @@ pub(super) fn record(engine: &Engine, call: &'static str, instead: &'static str)
             caller.map(|frame| frame.place)
         });
         let Some(place) = place.clone() else { return false };
-        let kind = FindingKind::ForeignCall { call, instead, place };
-        engine.with(|s| s.add_finding(kind, s.running));
+        let kind = WarningKind::ForeignCall { call, instead, place };
+        engine.with(|s| s.add_warning(kind, s.running));
         true
     })
 }

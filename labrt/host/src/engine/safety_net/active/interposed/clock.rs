@@ -1,4 +1,4 @@
-//! std's clocks and `sleep` inside a virtual run: they use virtual time, and cause a finding.
+//! std's clocks and `sleep` inside a virtual run: they use virtual time, and cause a warning.
 
 use std::ffi::c_int;
 use std::panic::{AssertUnwindSafe, catch_unwind};
@@ -50,7 +50,7 @@ pub(super) unsafe extern "C" fn clock_gettime(
     unsafe { system::clock_gettime()(clock, time) }
 }
 
-/// Returns the virtual time in nanoseconds. If lab code reads the clock, this records a finding.
+/// Returns the virtual time in nanoseconds. If lab code reads the clock, this records a warning.
 fn look_at_the_clock(engine: &Engine, clock: libc::clockid_t) -> u64 {
     if engine.current_uid() != 0 {
         let (call, instead) = match origin_seconds(clock) {
@@ -115,7 +115,7 @@ fn duration_of(time: libc::timespec) -> Duration {
 
 /// Sleeps in virtual time. If the thread is killed meanwhile, it is frozen, because a panic must
 /// not unwind through C code. Reports name this file as the place of the sleep, because std does
-/// not pass on its caller; the finding names the lab code.
+/// not pass on its caller; the warning names the lab code.
 fn sleep(engine: &Engine, duration: Duration) {
     calls::record(engine, SLEEP.0, SLEEP.1);
     if catch_unwind(AssertUnwindSafe(|| engine.sleep(duration, Place::caller()))).is_err() {

@@ -6,7 +6,7 @@ use super::calls;
 use super::system::{self, Start};
 use crate::backtraces;
 use crate::engine::state::Engine;
-use crate::failure::FailureKind;
+use crate::run_error::RunErrorKind;
 
 /// # Safety
 /// The same as for libc's function.
@@ -34,6 +34,6 @@ fn refuse(engine: &Engine) -> ! {
         "std::thread::spawn at {place}: use labrt::thread::spawn\n\
         a thread outside labrt has neither the run's clock nor its seed, and no crash ends it"
     );
-    engine.with(|s| s.fail(FailureKind::ForeignThread, message, Some(backtrace)));
+    engine.with(|s| s.fail(RunErrorKind::ForeignThread, message, Some(backtrace)));
     engine.freeze()
 }

@@ -1,4 +1,4 @@
-//! Failures, which end a run, and findings, which don't: their types, and the texts that people
+//! Errors, which end a run, and warnings, which don't: their types, and the texts that people
 //! read.
 
 use std::fmt;
@@ -7,16 +7,16 @@ use std::time::Duration;
 use crate::Place;
 use crate::operation::Operation;
 use crate::seconds::Seconds;
-use crate::thread_report::{ThreadReport, of_machine};
+use crate::thread_report::{ThreadReport, machine_suffix};
 
 /// Why a run ended before its main function returned.
 ///
 /// `Display` gives the whole message, one fact a line: what broke, where, when, and what every lab
 /// thread was doing.
 #[derive(Clone, Debug, Default)]
-pub struct Failure {
+pub struct RunError {
     /// The kind of failure.
-    pub kind: FailureKind,
+    pub kind: RunErrorKind,
     /// The lab thread that caused it, if one did.
     pub thread: Option<String>,
     /// The machine of that thread, if it has one.
@@ -33,9 +33,9 @@ pub struct Failure {
     pub backtrace: Option<String>,
 }
 
-/// The kinds of [`Failure`].
+/// The kinds of [`RunError`].
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
-pub enum FailureKind {
+pub enum RunErrorKind {
     /// A lab thread panicked.
     Panic,
     /// Threads wait for each other in a cycle: none of them can ever go on.
@@ -63,7 +63,7 @@ pub enum FailureKind {
     Host,
 }
 
-impl FailureKind {
+impl RunErrorKind {
     /// A short description of the kind. The message begins with it.
     pub fn title(self) -> &'static str {
         match self {
@@ -83,20 +83,20 @@ impl FailureKind {
     }
 }
 
-impl Failure {
+impl RunError {
     /// A failure that no thread caused.
-    pub(crate) fn of_the_run(kind: FailureKind, message: String) -> Self {
+    pub(crate) fn without_thread(kind: RunErrorKind, message: String) -> Self {
         Self { kind, message, ..Self::default() }
     }
 }
 
-impl fmt::Display for Failure {
+impl fmt::Display for RunError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{}", self.kind.title())?;
         if let Some(thread) = &self.thread {
             write!(f, ", thread '{thread}'")?;
         }
-        writeln!(f, "{}, at {}", of_machine(&self.machine), Seconds(self.at))?;
+        writeln!(f, "{}, at {}", machine_suffix(&self.machine), Seconds(self.at))?;
         for line in self.message.lines() {
             writeln!(f, "  {line}")?;
         }
@@ -119,9 +119,9 @@ impl fmt::Display for Failure {
 /// Something suspicious that did not end the run. If it happens again at the same places, it is
 /// only counted.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Finding {
-    /// The kind of finding, with its facts.
-    pub kind: FindingKind,
+pub struct RuntimeWarning {
+    /// The kind of warning, with its facts.
+    pub kind: WarningKind,
     /// The first thread that caused it.
     pub thread: String,
     /// The machine of that thread, if it has one.
@@ -134,9 +134,9 @@ pub struct Finding {
     pub is_harmless: bool,
 }
 
-/// The kinds of [`Finding`].
+/// The kinds of [`RuntimeWarning`].
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum FindingKind {
+pub enum WarningKind {
     /// Rule L4: a wait under a held lock.
     WaitUnderLock {
         /// The operation that waited.
@@ -173,7 +173,7 @@ pub enum FindingKind {
 }
 
 /// Prints what happened, without the rule ID.
-impl fmt::Display for FindingKind {
+impl fmt::Display for WarningKind {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::WaitUnderLock { operation, waits_at, locked_at } => {
@@ -195,15 +195,15 @@ impl fmt::Display for FindingKind {
     }
 }
 
-impl fmt::Display for Finding {
+impl fmt::Display for RuntimeWarning {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self.kind {
-            FindingKind::WaitUnderLock { .. } => write!(f, "rule L4: ")?,
-            FindingKind::ForgottenNotify { .. } => write!(f, "rule S2: ")?,
-            FindingKind::ForeignCall { .. } | FindingKind::BusyLoop { .. } => {}
+            WarningKind::WaitUnderLock { .. } => write!(f, "rule L4: ")?,
+            WarningKind::ForgottenNotify { .. } => write!(f, "rule S2: ")?,
+            WarningKind::ForeignCall { .. } | WarningKind::BusyLoop { .. } => {}
         }
         write!(f, "{} (thread '{}'", self.kind, self.thread)?;
-        write!(f, "{}, at {}", of_machine(&self.machine), Seconds(self.at))?;
+        write!(f, "{}, at {}", machine_suffix(&self.machine), Seconds(self.at))?;
         if 1 < self.count {
             write!(f, ", {} times", self.count)?;
         }

@@ -5,7 +5,7 @@ use labrt::sync::{Arc, Mutex};
 use labrt::thread;
 use labrt_host::{Machine, Operation};
 
-use super::common::{MILLI, findings, told};
+use super::common::{MILLI, told, warnings};
 use crate::lines::Lines;
 
 #[test]
@@ -34,7 +34,7 @@ fn one_pair_of_places_is_one_finding_with_a_count() {
 
 #[test]
 fn two_places_are_two_findings_in_the_order_of_time() {
-    let found = findings(|| {
+    let found = warnings(|| {
         let lock = Mutex::new(());
         {
             let _guard = lock.lock();
@@ -46,16 +46,16 @@ fn two_places_are_two_findings_in_the_order_of_time() {
     });
     assert_eq!(found.len(), 3, "three pairs: {found:?}");
     assert!(
-        found.is_sorted_by_key(|finding| finding.at),
+        found.is_sorted_by_key(|warning| warning.at),
         "in the order of first notice: {found:?}"
     );
 }
 
 #[test]
-fn the_text_of_a_finding() {
+fn the_text_of_a_warning() {
     let lines = Lines::default();
     let at = lines.clone();
-    let found = findings(move || {
+    let found = warnings(move || {
         let machine = Machine::new("server 2");
         let body = move || {
             let lock = Mutex::new(());
