@@ -53,7 +53,7 @@ pub struct Engine {
 /// The state of a simulation. Only code inside [`Engine::with`] touches it.
 pub(crate) struct State {
     pub(crate) config: RunConfig,
-    /// Nanoseconds since the start of the run.
+    /// Nanoseconds since the start of the run. Invariant: it never falls.
     pub(crate) now: u64,
     /// The run's statistics so far. `elapsed` is filled in at the end.
     pub(crate) report: RunReport,
@@ -65,23 +65,33 @@ pub(crate) struct State {
     /// The latest step, for the watchdog. Only a run without the safety net has it.
     pub(crate) last_step: Option<Arc<LastStep>>,
     /// Index of the task whose turn it is, or `NOBODY` while the loop or an event runs.
+    /// Invariant: no other task runs, so only this one's stack is in use.
     pub(crate) running: u32,
-    /// Whether the next scheduling point must take its slow path: the run is ending, a crash is
-    /// pending, or the current task is killed, panics or is undisturbed.
+    /// Whether the next scheduling point must take its slow path.
+    ///
+    /// Invariant: while a task runs, this is set if the run is `ending`, a crash is pending, or the
+    /// task is killed, is `undisturbed` or has begun to panic in this turn. So the fast path tests
+    /// only this flag. Setting it without need is harmless. Each turn computes it again.
     pub(crate) attention: bool,
     /// Whether the running code must not change the run. It checks a condition for another task
-    /// ([`super::condition`]), or formats a value for a report.
+    /// ([`super::condition`]), or formats a value for a report. Invariant: while this is set, no
+    /// other task gets a turn.
     pub(crate) undisturbed: bool,
-    /// The run is over; the tasks that still run are only being unwound.
+    /// The run is over; the tasks that still run are only being unwound. Invariant: once set, it
+    /// stays set, and `failure` no longer changes.
     pub(crate) ending: bool,
     /// Whether the loop is dropping the closure of a thread that was killed before it began.
     pub(crate) burying: bool,
+    /// Invariant: task 0 is the run's main function. A slot is reused, and a task's `uid` is not.
     pub(crate) tasks: Vec<Task>,
+    /// The slots for new tasks. Invariant: each is `Done`, and none is slot 0.
     pub(crate) free_tasks: Vec<u32>,
     /// The carriers of ended tasks, for tasks that begin.
     #[expect(clippy::vec_box, reason = "a task takes the box over as it is")]
     pub(crate) idle_carriers: Vec<Box<Carrier>>,
     pub(crate) stacks: StackSource,
+    /// The tasks that can take a turn, in no order. Invariant: whenever the loop picks a task, each
+    /// `Runnable` one is either here, once, or `chosen`.
     pub(crate) runnable: Vec<u32>,
     /// The task that runs next, if that is already decided.
     pub(crate) chosen: Option<u32>,
@@ -93,8 +103,9 @@ pub(crate) struct State {
     /// All machines. They stay in this list, because the hooks of a machine must not be dropped
     /// inside `with`.
     pub(crate) machines: Vec<Arc<Domain>>,
-    /// Machines that the loop must crash.
+    /// Machines that the loop must crash. Invariant: empty whenever the loop picks a task.
     pub(crate) crashes: Vec<Arc<Domain>>,
+    /// Invariant: the number of tasks that are not `Done`.
     pub(crate) live: usize,
     pub(crate) failure: Option<RunError>,
     pub(crate) warnings: Vec<RuntimeWarning>,

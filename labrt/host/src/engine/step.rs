@@ -19,6 +19,20 @@ use crate::run_error::RunErrorKind;
 /// If a killed thread's clean-up code does this many operations, it counts as an endless loop.
 const INERT_OPERATIONS_MAX: u32 = 100_000;
 
+/// The effect of a scheduling point on the running code.
+enum Decision {
+    /// Its operation has no effect.
+    Inert,
+    /// It is unwound.
+    Die,
+    /// It never runs again.
+    Freeze,
+    /// It gives its turn to the loop.
+    Leave,
+    /// It goes on.
+    Stay,
+}
+
 impl Engine {
     /// A scheduling point: another task may run here, time passes, and a machine may crash. Returns
     /// `false` if the running task is being unwound, or if none is running; then the caller's
@@ -46,64 +60,7 @@ impl Engine {
     /// The slow path of `point`: no task is running, a timer is due, or `State::attention` is set.
     #[cold]
     fn point_slowly(&self) -> bool {
-        enum Decision {
-            Inert,
-            Die,
-            Freeze,
-            Leave,
-            Stay,
-        }
-        let decision = self.with(|s| {
-            if s.undisturbed {
-                return Decision::Stay;
-            }
-            if s.running == NOBODY {
-                return Decision::Inert;
-            }
-            let running = s.running;
-            if s.ending || s.tasks[running as usize].killed {
-                let task = &mut s.tasks[running as usize];
-                task.inert_operations += 1;
-                // If std cannot tell, a killed task counts as unwinding.
-                let thrown = task.killed && !task.spared;
-                let in_clean_up = panics::is_unwinding().unwrap_or(thrown);
-                return match (in_clean_up, thrown) {
-                    (true, _) if task.inert_operations < INERT_OPERATIONS_MAX => Decision::Inert,
-                    (true, _) => Decision::Freeze,
-                    // The run ended while this task ran, or the task was killed in
-                    // `block_or_give_up` and has returned from it: unwind it now.
-                    (false, false) => {
-                        s.mark_running_as_unwinding();
-                        Decision::Die
-                    }
-                    // The program caught the kill and went on.
-                    (false, true) => Decision::Freeze,
-                };
-            }
-            if s.running_panics() {
-                match panics::is_unwinding() {
-                    Some(true) => return Decision::Stay, // nothing switches while unwinding
-                    // The program caught its own panic, so the run ignores it.
-                    Some(false) => s.tasks[running as usize].panics.clear(),
-                    // The task may be unwinding. std's count is already wrong, so switching makes
-                    // it no worse.
-                    None => {}
-                }
-                s.attention = !s.crashes.is_empty();
-            }
-            if s.crashes.is_empty() && s.now < s.timers.next_due {
-                return if s.preempt() { Decision::Leave } else { Decision::Stay };
-            }
-            // Timers fire and machines crash in the loop, not on a task's stack.
-            s.tasks[running as usize].state = RunState::Runnable;
-            if s.interruptions.are_none() {
-                s.chosen = Some(running);
-            } else {
-                s.runnable.push(running);
-            }
-            Decision::Leave
-        });
-        match decision {
+        match self.with(State::decide_slowly) {
             Decision::Inert => false,
             Decision::Die => kill::die(),
             Decision::Freeze => self.freeze(),
@@ -277,6 +234,71 @@ impl Engine {
 }
 
 impl State {
+    /// Decides the slow path of a scheduling point. The first row that fits counts:
+    ///
+    /// | the running code | decision |
+    /// |---|---|
+    /// | is `undisturbed` | `Stay` |
+    /// | belongs to no task | `Inert` |
+    /// | is killed, or the run is `ending` | see [`State::decide_for_dying_task`] |
+    /// | unwinds from its own panic | `Stay`, because nothing switches while unwinding |
+    /// | has a timer due or a crash pending | `Leave`, because only the loop carries those out |
+    /// | anything else | the policy decides |
+    fn decide_slowly(&mut self) -> Decision {
+        if self.undisturbed {
+            return Decision::Stay;
+        }
+        if self.running == NOBODY {
+            return Decision::Inert;
+        }
+        if self.ending || self.running_is_killed() {
+            return self.decide_for_dying_task();
+        }
+        let running = self.running;
+        if self.running_panics() {
+            match panics::is_unwinding() {
+                Some(true) => return Decision::Stay,
+                // The program caught its own panic, so the run ignores it.
+                Some(false) => self.tasks[running as usize].panics.clear(),
+                // The task may be unwinding. std's count is already wrong, so switching makes it no
+                // worse.
+                None => {}
+            }
+            self.attention = !self.crashes.is_empty();
+        }
+        if self.crashes.is_empty() && self.now < self.timers.next_due {
+            return if self.preempt() { Decision::Leave } else { Decision::Stay };
+        }
+        self.tasks[running as usize].state = RunState::Runnable;
+        if self.interruptions.are_none() {
+            self.chosen = Some(running);
+        } else {
+            self.runnable.push(running);
+        }
+        Decision::Leave
+    }
+
+    /// | the task | decision |
+    /// |---|---|
+    /// | is unwinding | `Inert`, or `Freeze` if its clean-up never ends |
+    /// | has caught the kill, and went on | `Freeze` |
+    /// | is `spared`, or ran when the run ended | `Die` |
+    fn decide_for_dying_task(&mut self) -> Decision {
+        let task = &mut self.tasks[self.running as usize];
+        task.inert_operations += 1;
+        let is_kill_thrown = task.killed && !task.spared;
+        // If std cannot tell, a task counts as unwinding once its kill is thrown.
+        if panics::is_unwinding().unwrap_or(is_kill_thrown) {
+            let is_endless = task.inert_operations >= INERT_OPERATIONS_MAX;
+            return if is_endless { Decision::Freeze } else { Decision::Inert };
+        }
+        if is_kill_thrown {
+            return Decision::Freeze;
+        }
+        self.mark_running_as_unwinding();
+        Decision::Die
+    }
+
     /// Takes a random runnable task. There must be at least one.
     pub(crate) fn take_a_runnable(&mut self) -> u32 {
         let next = match self.runnable.len() {

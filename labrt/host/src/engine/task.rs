@@ -86,10 +86,10 @@ pub(crate) struct Task {
     pub(crate) serves: bool,
     /// The time until which the thread owes for its stalls (see [`super::stall`]), in nanoseconds.
     pub(crate) stalls_paid_at: u64,
-    /// Whether the engine is unwinding the task, or soon will.
+    /// Whether the engine is unwinding the task, or soon will. Invariant: once set, it stays set.
     pub(crate) killed: bool,
     /// Whether the task was killed in a wait, and returned from it ([`Engine::block_or_give_up`]).
-    /// Its next operation unwinds it.
+    /// Its next operation unwinds it. Invariant: only a `killed` task is spared.
     pub(crate) spared: bool,
     /// The wait of the task that joins it.
     pub(crate) joiner: Option<TaskWait>,
