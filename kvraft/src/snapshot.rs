@@ -23,7 +23,7 @@ impl Server {
         let mut state = self.state.lock();
         // Never defer after the last message, or a log of large commands would never shrink.
         let is_early = index < state.snapshot_index + saved_bytes as u64 / BYTES_PER_COMMAND;
-        if is_early && 0 < waiting_count {
+        if is_early && waiting_count > 0 {
             return;
         }
         state.snapshot_index = index;

@@ -88,7 +88,7 @@ impl Output {
     /// stores.
     #[cfg_attr(not(debug_assertions), inline(always))]
     pub(crate) fn name(&mut self, name: &'static str) -> Result<(), EncodeError> {
-        if 32 <= name.len() {
+        if name.len() >= 32 {
             return self.string(name);
         }
         let marker = Marker::FixStr(name.len() as u8).to_u8();

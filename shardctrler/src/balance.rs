@@ -20,7 +20,7 @@ pub(crate) fn balance(config: &mut Config) {
     let mut homeless = Vec::new();
     for (shard, owner) in config.shards.iter().enumerate() {
         match room.get_mut(owner) {
-            Some(free) if 0 < *free => *free -= 1,
+            Some(free) if *free > 0 => *free -= 1,
             _ => homeless.push(shard),
         }
     }

@@ -117,7 +117,7 @@ fn print_withheld_notes(tests: &[Test], withheld: &[Test]) {
                 "note    `{word}` is not in this hand-out; an update from your course may add it"
             );
         } else if is_absent && matches!(part.as_bytes(), [b'0'..=b'9', b'A'..=b'Z']) {
-            let mut parts = Vec::from_iter(tests.iter().map(|it| it.part));
+            let mut parts: Vec<_> = tests.iter().map(|it| it.part).collect();
             parts.dedup();
             eprintln!("note    there is no part {part} here; there are {}", parts.join(", "));
         }

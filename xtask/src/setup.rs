@@ -140,8 +140,8 @@ impl Toolset {
     }
 
     pub(crate) fn require_only(self, sh: &Shell, tools: &[Tool]) -> Result<()> {
-        let missing =
-            Vec::from_iter(tools.iter().filter(|it| !it.is_installed(sh)).map(Tool::name));
+        let missing: Vec<_> =
+            tools.iter().filter(|it| !it.is_installed(sh)).map(Tool::name).collect();
         let missing = missing.join(", ");
         let name = self.name();
         ensure!(missing.is_empty(), "not installed: {missing}; run `cargo xtask setup {name}`");

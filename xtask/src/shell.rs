@@ -79,7 +79,7 @@ pub(crate) fn listing<'a>(file: &str, page: &'a str) -> Result<&'a str> {
 }
 
 pub(crate) fn tail(text: &str) -> String {
-    let lines = Vec::from_iter(text.lines());
+    let lines: Vec<_> = text.lines().collect();
     lines[lines.len().saturating_sub(40)..].join("\n")
 }
 

@@ -101,7 +101,7 @@ fn contended_locks_and_conditions_work_as_without_an_inspector() {
         threads.into_iter().for_each(|thread| thread.join().expect("it does not panic"));
     }
     for seed in 0..50 {
-        let seen = Vec::from_iter(inspected(seed, count_in_turns).into_iter().map(|it| it.2));
+        let seen: Vec<_> = inspected(seed, count_in_turns).into_iter().map(|it| it.2).collect();
         assert!(seen.iter().all(Result::is_ok), "seed {seed}: {seen:?}");
         assert!(["3", "60"].iter().all(|last| seen.contains(&Ok((*last).to_owned()))), "{seen:?}");
     }

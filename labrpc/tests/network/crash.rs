@@ -309,7 +309,7 @@ fn a_crash_at_any_step_of_a_handler_ends_the_call() {
         });
         crashed += u32::from(ended);
     }
-    assert!(10 < crashed, "only {crashed} of 59 runs crashed, so this tests too little");
+    assert!(crashed > 10, "only {crashed} of 59 runs crashed, so this tests too little");
 }
 
 /// Callers may still wait in their calls when the run ends.

@@ -80,7 +80,7 @@ impl LabFrame {
 
 /// The innermost frame that appears more than once: the call that repeats in a recursion.
 pub(crate) fn recurring_frame(frames: &[LabFrame]) -> Option<&LabFrame> {
-    let recurs = |frame: &&LabFrame| 1 < frames.iter().filter(|other| other == frame).count();
+    let recurs = |frame: &&LabFrame| frames.iter().filter(|other| other == frame).count() > 1;
     frames.iter().filter(|frame| frame.has_line).find(recurs).or(frame_to_name(frames))
 }
 
@@ -126,7 +126,7 @@ pub(crate) fn in_lines(frames: &[LabFrame]) -> String {
     };
     let mut lines: Vec<String> = frames.chunk_by(PartialEq::eq).map(line).collect();
     let left_out = lines.len().saturating_sub(LINES_MAX);
-    if 0 < left_out {
+    if left_out > 0 {
         lines.splice(LINES_MAX / 2..LINES_MAX / 2 + left_out, [format!("... {left_out} more ...")]);
     }
     lines.join("\n")

@@ -95,7 +95,7 @@ impl Description {
 
 impl Write for Description {
     fn write_str(&mut self, text: &str) -> fmt::Result {
-        if DESCRIPTION_BYTES_MAX < self.text.len() + text.len() {
+        if self.text.len() + text.len() > DESCRIPTION_BYTES_MAX {
             self.is_too_long = true;
             return Err(fmt::Error);
         }
@@ -106,5 +106,5 @@ impl Write for Description {
 
 /// Whether a run of this process is formatting a state right now. A signal handler may call this.
 pub(crate) fn is_describing() -> bool {
-    0 < DESCRIBING.load(Relaxed)
+    DESCRIBING.load(Relaxed) > 0
 }

@@ -204,7 +204,7 @@ impl fmt::Display for RuntimeWarning {
         }
         write!(f, "{} (thread '{}'", self.kind, self.thread)?;
         write!(f, "{}, at {}", machine_suffix(&self.machine), Seconds(self.at))?;
-        if 1 < self.count {
+        if self.count > 1 {
             write!(f, ", {} times", self.count)?;
         }
         write!(f, ")")

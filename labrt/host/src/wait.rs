@@ -223,7 +223,7 @@ impl WaitQueue {
     pub fn wake_one(&mut self) -> bool {
         while !self.0.is_empty() {
             let waiter = match (engine(), self.0.len()) {
-                (Some(_), count) if 1 < count => self.0.swap_remove(choose(count)),
+                (Some(_), count) if count > 1 => self.0.swap_remove(choose(count)),
                 _ => self.0.remove(0),
             };
             if waiter.wake() {

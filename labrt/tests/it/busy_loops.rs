@@ -29,7 +29,7 @@ fn printed(test: &str, body: fn(&Mutex<u32>)) -> String {
                 thread.join().expect("no thread panics");
             }
         });
-        assert!(outcome.result.is_ok() && 4_500_000 < outcome.report.steps, "{:?}", outcome.report);
+        assert!(outcome.result.is_ok() && outcome.report.steps > 4_500_000, "{:?}", outcome.report);
         std::process::exit(0);
     }
     let output = in_child(&test, &[]);

@@ -252,7 +252,7 @@ mod policies {
     fn every_operation_finds_lost_updates_and_blocking_only_none() {
         for program in [lost_update_over_a_lock, lost_update_over_an_atomic] {
             let often = found(Policy::EveryOperation, 1000, program);
-            assert!(300 < often, "with every operation: {often} of 1000 seeds");
+            assert!(often > 300, "with every operation: {often} of 1000 seeds");
             let sometimes = found(Policy::Sometimes { one_in: 4 }, 1000, program);
             assert!(20 < sometimes && sometimes < often, "with one operation in four: {sometimes}");
             let never = found(Policy::BlockingOnly, 1000, program);

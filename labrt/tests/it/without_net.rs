@@ -133,7 +133,7 @@ fn a_wait_for_the_reader_of_stdout_is_accepted() {
         .expect("it prints")
         .ok();
     std::thread::sleep(6 * STUCK);
-    assert!(900 < lines.count(), "it prints the rest");
+    assert!(lines.count() > 900, "it prints the rest");
     assert!(child.wait().expect("it ends").success());
 }
 

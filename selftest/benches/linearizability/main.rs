@@ -164,7 +164,7 @@ fn print(title: &str, runs: &[Run]) {
     );
     for answer in ["yes", "no", "gave up"] {
         let count = runs.iter().filter(|run| run.answer == answer).count();
-        if 0 < count {
+        if count > 0 {
             println!("{:>10}{answer}: {count}", "");
         }
     }

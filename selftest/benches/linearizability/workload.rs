@@ -130,7 +130,7 @@ fn serve(input: &KvInput, values: &mut [String]) -> String {
 fn stale_read(operations: &[Operation], number: usize) -> Option<(usize, String)> {
     let get = &operations[number];
     let Action::Get = &get.input.action else { return None };
-    let read = get.output.as_ref().filter(|read| 1 < read.matches('x').count())?;
+    let read = get.output.as_ref().filter(|read| read.matches('x').count() > 1)?;
     let before = &read[..read.rfind('x')?];
     let missed = operations.iter().any(|operation| {
         let returned = operation.returned.is_some_and(|returned| returned < get.call);

@@ -337,7 +337,7 @@ fn a_failure_has_a_picture() {
 fn a_servers_prints_are_in_its_column() {
     let ran = battery("prints", &["--exact", "2A::initial_election", "--seed", "1"]).run();
     let printed = ran.out.matches("printed in pieces, by").count();
-    assert!(0 < printed, "the output of the failed run is missing: {}", ran.out);
+    assert!(printed > 0, "the output of the failed run is missing: {}", ran.out);
     let place = ran.out.lines().find_map(|line| line.strip_prefix("picture "));
     let page = std::fs::read_to_string(place.unwrap_or_else(|| panic!("no page: {}", ran.out)));
     let page = page.expect("the page is at the place in the text");

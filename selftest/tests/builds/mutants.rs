@@ -58,7 +58,7 @@ fn a_mutant_has_the_same_runs_with_each_build_of_the_framework() {
         let log = log.expect("a log");
         let records = serde_json::Deserializer::from_str(&log).into_iter::<serde_json::Value>();
         let hashes = records.flatten().map(|record| record["event_hash"].clone());
-        Vec::from_iter(hashes.filter(serde_json::Value::is_string))
+        hashes.filter(serde_json::Value::is_string).collect::<Vec<_>>()
     });
     assert!(!hashes[0].is_empty(), "the log has a run");
     assert_eq!(hashes[0], hashes[1]);
@@ -299,7 +299,7 @@ const WITHOUT_GUESS: [&str; 4] = ["Q1f", "Q1g", "Q2a", "J3d"];
 fn assert_trails(tests: &str, bugs: &[(&str, &str)]) {
     let _turn = TURN.lock();
     let flags = ["mutants", "--tests", tests, "--gradings", "1", "--seeds", "10"];
-    grade(&[&flags[..], &Vec::from_iter(bugs.iter().map(|(name, _)| *name))].concat());
+    grade(&[&flags[..], &bugs.iter().map(|(name, _)| *name).collect::<Vec<_>>()].concat());
     for (name, fact) in bugs {
         let log = root().join(format!("target/results/mutants/{name}/runs.jsonl"));
         let log = fs::read_to_string(log).expect("a log");

@@ -71,7 +71,7 @@ fn scramble_log(file: &Path) {
         }
         log += &format!("{line}\n");
     }
-    assert!(100 < count, "{} has few failures", file.display());
+    assert!(count > 100, "{} has few failures", file.display());
     fs::write(file, log).expect("a log");
 }
 
@@ -98,7 +98,7 @@ fn grade_sh(arguments: &[&str], folder: &Path) -> (Option<i32>, String) {
 /// Grades the class, and returns all that the grader has decided. A second grading reads the logs.
 fn decisions(folder: &Path) -> Vec<String> {
     let grade = "class 2A 2B 2C 2X --clock virtual --runs 2 --seed 1 --profile dev --out out";
-    let (exit_code, table) = grade_sh(&Vec::from_iter(grade.split(' ')), folder);
+    let (exit_code, table) = grade_sh(&grade.split(' ').collect::<Vec<_>>(), folder);
     let out = folder.join("out");
     let scores = fs::read_to_string(out.join("scores.csv")).expect(&table);
     let mut decisions = vec![format!("exit code {exit_code:?}"), scores];
@@ -114,7 +114,7 @@ fn decisions(folder: &Path) -> Vec<String> {
         fs::create_dir_all(folder.join("stress")).expect("a folder");
         fs::write(folder.join("stress/runs.jsonl"), lines).expect("a log");
         let (exit_code, table) = grade_sh(&["merge", "stress"], folder);
-        let groups = Vec::from_iter(table.lines().filter(|line| line.starts_with("in      ")));
+        let groups: Vec<_> = table.lines().filter(|line| line.starts_with("in      ")).collect();
         assert!(!groups.is_empty(), "{table}");
         decisions.push(format!("{mutant}: exit code {exit_code:?}, {groups:?}"));
     }

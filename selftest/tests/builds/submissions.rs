@@ -31,7 +31,7 @@ fn runs(profile: &str) -> BTreeSet<String> {
 fn the_least_and_the_most_optimised_build_have_the_same_runs() {
     let least = runs("dev");
     let most = runs("release");
-    assert!(60 < most.len(), "{most:?}");
+    assert!(most.len() > 60, "{most:?}");
     assert_eq!(least, most);
 }
 

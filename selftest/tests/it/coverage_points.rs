@@ -211,7 +211,7 @@ fn each_phase_of_lab_5_meets_the_events_of_the_other_features() {
         vec![ReadCall, LeadsInVain, RemovesItself],
         vec![ReadCall, LeadsInVain, HandsOver],
     ];
-    let mut missed = Vec::from_iter(pairs.chain(further));
+    let mut missed: Vec<_> = pairs.chain(further).collect();
     missed.retain(|point| !unlikely.contains(point) && count(&coverage, point) == 0);
     assert!(missed.is_empty(), "none of {TRIALS} trials reaches {missed:?}");
 }

@@ -68,7 +68,7 @@ fn an_unwritten_method_follows_from_no_other_mistake() {
     let runs: Vec<_> = tests_of("5A").chain(tests_of("5B")).map(run::<raft::Raft>).collect();
     let failures: Vec<_> = runs.iter().filter_map(|run| run.failure()).collect();
     let causes = lab_record::causes(&failures, |_| ());
-    assert_eq!(Vec::from_iter(causes.iter().map(|cause| cause.members.len())), [4, 5]);
+    assert_eq!(causes.iter().map(|cause| cause.members.len()).collect::<Vec<_>>(), [4, 5]);
 }
 
 /// A Raft of part 5A that only pretends to have the methods of 5B. Each read returns `INDEX`.
@@ -156,12 +156,12 @@ fn the_picture_shows_pre_votes_transfers_and_reads() {
 
 #[test]
 fn each_part_has_a_points_file_with_exactly_its_tests() {
-    for part in BTreeSet::from_iter(TESTS.iter().map(|test| test.part)) {
+    for part in TESTS.iter().map(|test| test.part).collect::<BTreeSet<_>>() {
         let path = format!("{}/../tests/extensions/points/{part}.toml", env!("CARGO_MANIFEST_DIR"));
         let file: toml::Table = std::fs::read_to_string(&path).expect(&path).parse().expect("TOML");
         let listed = file["part"][part]["tests"].as_table().expect("tests").keys();
         assert_eq!(
-            BTreeSet::from_iter(listed.map(|test| format!("{part}::{test}"))),
+            listed.map(|test| format!("{part}::{test}")).collect::<BTreeSet<_>>(),
             tests_of(part).map(|test| test.name.to_owned()).collect()
         );
     }

@@ -64,8 +64,8 @@ fn the_largest_values_show_in_the_network() {
     }
     let run = run(Test { scenario: measured, ..test_named("2R::wide_world") }, 80);
     assert_eq!(run.verdict(), Verdict::Pass, "{}", run.text());
-    assert!(1_100_000 <= REQUEST_BYTES.load(Relaxed), "the largest message: {REQUEST_BYTES:?}");
-    assert!(900 <= SECONDS.load(Relaxed), "the longest trial: {SECONDS:?} s");
+    assert!(REQUEST_BYTES.load(Relaxed) >= 1_100_000, "the largest message: {REQUEST_BYTES:?}");
+    assert!(SECONDS.load(Relaxed) >= 900, "the longest trial: {SECONDS:?} s");
 }
 
 #[test]
@@ -94,7 +94,7 @@ static WIDTH: Dimension = Dimension {
 
 fn needs_a_length_of_100(lab: &Lab) {
     lab.draw(&WIDTH);
-    if 100 <= lab.draw(&LENGTH) {
+    if lab.draw(&LENGTH) >= 100 {
         lab.fail(Breach::COMMAND_LOST, "a short length", "it is long");
     }
 }
@@ -110,7 +110,7 @@ fn a_failure_names_only_the_dimension_that_it_needs() {
 fn a_failure_shows_the_limit_that_its_dimension_exceeds() {
     let text = |scenario| run(Test::new("2H::length", "", &["P1"], scenario), 1).text();
     let limited = text(|lab| {
-        if 64 < lab.draw(&LENGTH) {
+        if lab.draw(&LENGTH) > 64 {
             lab.fail(Breach::COMMAND_LOST, "a short length", "it is long");
         }
     });

@@ -35,7 +35,7 @@ fn rules_named(text: &str) -> BTreeSet<String> {
         let (letter, number) = word.split_at(word.len().min(1));
         word.is_ascii()
             && Letter::of(letter).is_some()
-            && number.parse::<u8>().is_ok_and(|number| 0 < number)
+            && number.parse::<u8>().is_ok_and(|number| number > 0)
     };
     message
         .filter(|word| !word.is_empty() && word.is_ascii())

@@ -84,7 +84,7 @@ impl<const GAP: u8> Raft for Unfinished<GAP> {
     fn voters_at(&self, index: u64) -> Option<Voters> {
         match GAP {
             NO_VOTERS_AT => None,
-            IMPOSSIBLE_VOTERS => Some(BTreeSet::from_iter((0..100).chain([usize::MAX])).into()),
+            IMPOSSIBLE_VOTERS => Some((0..100).chain([usize::MAX]).collect::<BTreeSet<_>>().into()),
             _ => self.0.voters_at(index),
         }
     }
@@ -121,7 +121,7 @@ fn the_picture_shows_who_votes_at_each_moment() {
     let of = |lane| {
         picture.events.iter().filter(move |event| event.lane == lane).map(|event| &event.now)
     };
-    let spare_times = |lane| Vec::from_iter(of(lane).filter_map(|now| now.is_spare));
+    let spare_times = |lane| of(lane).filter_map(|now| now.is_spare).collect::<Vec<_>>();
     assert_eq!(spare_times(0), [false, true], "a founder leaves");
     assert_eq!(spare_times(3), [true, false, true, false], "a spare joins twice");
     assert_eq!(of(4).filter_map(|now| now.voters.as_deref()).next_back(), Some("{2, 3, 4}"));

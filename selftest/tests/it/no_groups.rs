@@ -28,7 +28,7 @@ impl<const LOSSES: usize> Losing<LOSSES> {
     fn have_all_left(&self) -> bool {
         let latest = self.controller.query(None);
         let previous = self.controller.query(Some(latest.number.saturating_sub(1)));
-        [latest, previous].iter().any(|config| 1 < config.number && config.groups.is_empty())
+        [latest, previous].iter().any(|config| config.number > 1 && config.groups.is_empty())
     }
 }
 
@@ -64,7 +64,7 @@ fn run<const LOSSES: usize>() -> TestRun {
     let test = Test { scenario: |lab| wide::run_shards_as(lab, TrialKind::Schedules), ..*test };
     let test = test.with_approach(Approach::Random { trials: 15 });
     let run = run_test(&test, submission, &RunConfig::virtual_time(1));
-    assert!(0 < LOST[LOSSES].load(Relaxed), "all groups must leave in some trial");
+    assert!(LOST[LOSSES].load(Relaxed) > 0, "all groups must leave in some trial");
     run
 }
 

@@ -31,7 +31,7 @@ fn difference(plain: &Sources, extended: &Sources) -> String {
     for (name, old) in plain {
         let new = extended.get(name).map_or("", String::as_str);
         let [old, new] =
-            [old, new].map(|text| Vec::from_iter(text.lines().filter(|line| !line.is_empty())));
+            [old, new].map(|text| text.lines().filter(|line| !line.is_empty()).collect::<Vec<_>>());
         let diff = TextDiff::configure().algorithm(Algorithm::Patience).diff_slices(&old, &new);
         if old != new {
             text += &format!("=== {name}\n");

@@ -63,7 +63,7 @@ impl Act {
         if found.iter().any(|(_, item)| item == beginning) {
             found.retain(|(_, item)| item == beginning);
         }
-        let different = BTreeSet::from_iter(found.iter().map(|(_, item)| item));
+        let different: BTreeSet<_> = found.iter().map(|(_, item)| item).collect();
         assert_eq!(different.len(), 1, "{page} must have one `{beginning}`: {different:?}");
         let quote = Quote(found[0].1.clone());
         self.tested
@@ -123,7 +123,8 @@ impl Act {
 
 /// Whether `output` has the lines of `sample` in their order, with others only at a [`GAP`].
 fn shows(sample: &str, output: &str) -> bool {
-    let [sample, output] = [sample, output].map(|it| Vec::from_iter(it.lines().map(str::trim_end)));
+    let [sample, output] =
+        [sample, output].map(|it| it.lines().map(str::trim_end).collect::<Vec<_>>());
     let mut rest = output.as_slice();
     for piece in sample.split(|line| line.trim() == GAP).filter(|piece| !piece.is_empty()) {
         let Some(at) = rest.windows(piece.len()).position(|lines| lines == piece) else {

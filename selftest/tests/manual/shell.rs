@@ -173,7 +173,7 @@ impl Output {
 
     #[track_caller]
     pub(crate) fn has_run(self, tests: impl IntoIterator<Item = impl Into<String>>) -> Self {
-        let expected = BTreeSet::from_iter(tests.into_iter().map(Into::into));
+        let expected: BTreeSet<_> = tests.into_iter().map(Into::into).collect();
         assert_eq!(self.tests(), expected, "the tests of\n{self}");
         self
     }

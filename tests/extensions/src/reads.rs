@@ -79,8 +79,8 @@ pub(crate) fn read_at_rivals(cluster: &Cluster, commit_time: Duration) -> Repeat
     let mut served = None;
     Repeating::start(usize::MAX, move || {
         cluster.wait_for_occasion(Occasion::NewLeader, None, Duration::from_millis(500));
-        let mut leaders =
-            Vec::from_iter(cluster.all().filter_map(|it| Tenure::observe(&cluster, it)));
+        let mut leaders: Vec<_> =
+            cluster.all().filter_map(|it| Tenure::observe(&cluster, it)).collect();
         leaders.sort_by_key(|tenure| tenure.term);
         let Some(latest) = leaders.pop() else { return };
         // A replaced leader may claim to lead for a long time, so act only once for each new
@@ -167,7 +167,7 @@ pub(crate) fn check_steady_reads(cluster: &Cluster, tenure: Tenure, limit: Durat
     let answers = readers.into_iter().filter_map(|it| it.join().expect("a failure ends the run"));
     let declined: Vec<Declined> = answers.filter_map(Result::err).collect();
     tenure.check_lasts(cluster, Duration::ZERO);
-    if DECLINED_MAX < declined.len() {
+    if declined.len() > DECLINED_MAX {
         let violation = Violation::new(
             Breach::READS_DECLINED,
             format!("leader {leader} to decline at most {DECLINED_MAX} of 100 reads"),

@@ -52,7 +52,7 @@ pub(crate) fn check_hand_overs(
         call_count += 1;
         let Err(outcome) = hand_over(cluster, tenure, target, load, random) else { continue };
         miss_count += 1;
-        if MISSES_MAX < miss_count {
+        if miss_count > MISSES_MAX {
             cluster.fail_by(
                 Act::Nothing(target),
                 Breach::TRANSFER_FAILS,

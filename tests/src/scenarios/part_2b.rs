@@ -110,7 +110,7 @@ pub(crate) fn concurrent_starts(lab: &Lab) {
 pub(super) fn in_one_term<T>(cluster: &Cluster, attempt: impl Fn() -> Option<T>) -> T {
     const TRIES: usize = 5;
     let done = (0..TRIES).find_map(|number| {
-        if 0 < number {
+        if number > 0 {
             cluster.sleep_ms(3000);
         }
         attempt()

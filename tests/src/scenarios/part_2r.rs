@@ -95,7 +95,7 @@ fn run(lab: &Lab, servers: usize, snapshots: Option<Interval>) {
     let rounds = plan.steps.chunks(pick(random, &[STEPS, STEPS, 6, 2]));
     let mut nemesis = Nemesis::new(&cluster);
     for (round, steps) in rounds.enumerate().take_while(|_| now() < faults_end) {
-        if 0 < round && cluster.begin_step().is_none() {
+        if round > 0 && cluster.begin_step().is_none() {
             cluster.describe_step("all faults end, and the cluster must agree");
             heal_and_agree(&cluster, &mut nemesis, snapshots);
         }
@@ -113,7 +113,7 @@ fn run(lab: &Lab, servers: usize, snapshots: Option<Interval>) {
         stop.set();
     }
     heal_and_agree(&cluster, &mut nemesis, snapshots);
-    if 3 <= servers && random.random_bool(0.2) {
+    if servers >= 3 && random.random_bool(0.2) {
         agree_without_minority(&cluster, random);
     }
     if cluster.begin_step().is_none() {

@@ -238,7 +238,7 @@ fn disturb(cluster: &Cluster, rounds: usize) {
         }
         let down: Vec<usize> =
             cluster.all().filter(|server| !cluster.is_running(*server)).collect();
-        if cluster.chance(500) || 3 <= down.len() {
+        if cluster.chance(500) || down.len() >= 3 {
             down.iter().for_each(|server| cluster.restart(*server));
         }
         if cluster.chance(300) {

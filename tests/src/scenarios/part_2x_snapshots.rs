@@ -117,7 +117,7 @@ pub(crate) fn snapshot_once(lab: &Lab) {
     cluster.sleep_ms(2000);
     let requests = wiretap.requests(sent);
     let more = requests.len() - before;
-    if 0 < more
+    if more > 0
         && let Some(last) = requests.last()
         && let Some(sender) = last.from
     {
@@ -148,7 +148,7 @@ pub(crate) fn snapshot_again(lab: &Lab) {
                 cluster.snapshot(server, index);
             }
         }
-        if 0 < round {
+        if round > 0 {
             last = cluster.agree(3); // An old snapshot kept in memory shows only in the next save.
         }
         cluster.check_saved_state_bytes();

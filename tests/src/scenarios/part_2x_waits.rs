@@ -131,7 +131,7 @@ pub(crate) fn short_absences(lab: &Lab) {
             let leads = cluster.state(leader).is_some_and(|state| state.is_leader);
             let is_fine = !leads || !wiretap.sent_since(back, leader, Some(away)).is_empty();
             let is_too_late =
-                GRACE < now() - back && !wiretap.sent_since(back, away, None).is_empty();
+                now() - back > GRACE && !wiretap.sent_since(back, away, None).is_empty();
             (is_fine || is_too_late).then_some(is_fine)
         });
         discard(candidacies);

@@ -62,7 +62,7 @@ fn run(lab: &Lab, snapshot_above: Option<usize>) {
     let visitors =
         workload.start_visitors(random, &stop, move || visited.client(&visited.everyone()));
 
-    if 1 < servers && random.random_bool(0.04) {
+    if servers > 1 && random.random_bool(0.04) {
         long_outage(&cluster, random);
     }
     let mut nemesis = Nemesis::new(&cluster);
@@ -83,7 +83,7 @@ fn run(lab: &Lab, snapshot_above: Option<usize>) {
     nemesis.recover(&plan.conditions);
     nemesis.heal();
     let [loses_leader, is_crash, restarts] = [0.35, 0.4, 0.5].map(|odds| random.random_bool(odds));
-    if 3 <= servers && loses_leader && cluster.begin_step().is_none() {
+    if servers >= 3 && loses_leader && cluster.begin_step().is_none() {
         let leader = cluster.leader_within(AFTER_HEALING, &everyone);
         let fate = if is_crash { "crashes" } else { "is cut off from the other servers" };
         cluster.describe_step(&format!("all faults have ended; then leader {leader} {fate}"));

@@ -219,7 +219,7 @@ fn stay_with_leader(cluster: &KvCluster) {
         if cluster.state(leader) != state {
             continue; // Another leader was elected meanwhile.
         }
-        if STRAYS_MAX < strays {
+        if strays > STRAYS_MAX {
             cluster.report(Violation::new(Breach::LEADER_NOT_REMEMBERED,
                 format!(
                     "clients that know leader {leader} to send at most {STRAYS_MAX} requests to others \

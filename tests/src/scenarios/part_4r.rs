@@ -178,7 +178,7 @@ fn move_in_turn(cluster: &ShardedCluster, id: GroupId, other: GroupId) {
     const SHARD: usize = 4;
     let group = cluster.group(id);
     group.lead_in_turn(|majority| {
-        let minority = Vec::from_iter(group.all().filter(|it| !majority.contains(it)));
+        let minority: Vec<_> = group.all().filter(|it| !majority.contains(it)).collect();
         cluster.hide(id, &minority);
         for owner in [other, id] {
             cluster.move_shard(SHARD, owner);
@@ -268,7 +268,7 @@ fn change_members(admin: &mut Admin, cluster: &ShardedCluster, stop: &Flag) {
         if !members.contains(&group) {
             admin.join_with(cluster.with_names(&[group]));
             members.push(group);
-        } else if 1 < members.len() && cluster.chance(600) {
+        } else if members.len() > 1 && cluster.chance(600) {
             admin.leave(&[group]);
             members.retain(|member| *member != group);
         } else {

@@ -183,6 +183,6 @@ impl Drop for Cluster<'_> {
 
 fn free_ports(count: usize) -> Result<Vec<String>> {
     // Keep all sockets bound at the same time, so that their ports differ.
-    let sockets = Vec::from_iter((0..count).map(|_| TcpListener::bind("127.0.0.1:0")));
+    let sockets: Vec<_> = (0..count).map(|_| TcpListener::bind("127.0.0.1:0")).collect();
     sockets.into_iter().map(|socket| Ok(socket?.local_addr()?.port().to_string())).collect()
 }

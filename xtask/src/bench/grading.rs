@@ -56,7 +56,7 @@ pub(super) fn luck(bench: &mut Bench<'_>) -> Result<()> {
     let highest = points[SECRETS - 1];
     let what = format!("2A with election timeouts of 315 to 316 ms, under {SECRETS} secrets");
     bench.figures.fact(&what, format!("{lowest:.2} to {highest:.2} points"));
-    if SPREAD_MAX < highest - lowest {
+    if highest - lowest > SPREAD_MAX {
         bench.missed.push(what);
     }
     Ok(())

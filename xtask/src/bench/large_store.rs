@@ -37,7 +37,7 @@ fn cpu_seconds(cluster: &Cluster<'_>) -> Result<f64> {
     while writes < WRITES {
         let sample = cluster.load(1)?;
         ensure!(sample.errors == 0, "{} writes have failed", sample.errors);
-        ensure!(0.0 < sample.writes, "the cluster has answered no write");
+        ensure!(sample.writes > 0.0, "the cluster has answered no write");
         writes += sample.writes;
         cpu_ms += sample.cpu_ms;
     }

@@ -50,7 +50,7 @@ fn use_as_student(lab: &Shell) -> Result<()> {
     }
     // Each file was staged above, so any status other than a plain `A` means a change.
     let status = cmd!(lab, "git status --porcelain").read()?;
-    let changed = Vec::from_iter(status.lines().filter(|line| !line.starts_with("A  ")));
+    let changed: Vec<_> = status.lines().filter(|line| !line.starts_with("A  ")).collect();
     ensure!(changed.is_empty(), "cargo has changed the hand-out: {changed:?}");
 
     runs_own_tests(lab)?;

@@ -76,7 +76,8 @@ fn compare(sh: &Shell, folder: &Path) -> Result<()> {
     let list = |name: &str| cmd!(sh, "find {folder}/{name} -printf").arg("%P\n").read();
     let whole = list("whole")?;
     let killed = list("killed")?;
-    let different = &BTreeSet::from_iter(whole.lines()) ^ &BTreeSet::from_iter(killed.lines());
+    let different =
+        &whole.lines().collect::<BTreeSet<_>>() ^ &killed.lines().collect::<BTreeSet<_>>();
     ensure!(different.is_empty(), "only one of the gradings has {different:?}");
     Ok(())
 }

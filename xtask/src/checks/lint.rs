@@ -12,7 +12,7 @@ const LINES_ADVISED_MAX: usize = 450;
 pub(crate) fn format(sh: &Shell) -> Result<()> {
     for file in workspace::files(sh, &["*.rs", ":!*/fixtures/*"])? {
         let line_count = sh.read_file(&file)?.lines().count();
-        if LINES_ADVISED_MAX < line_count {
+        if line_count > LINES_ADVISED_MAX {
             println!("note: {file} has {line_count} lines; split it if it has several jobs");
         }
     }

@@ -69,7 +69,7 @@ impl Compiler {
             .write_file(&here, cmd!(native, "cargo test {battery...} {in_process...}").read()?)?;
         cmd!(native, "diff {here} -").stdin(&there).run()?;
         let count = there.matches("event hash").count();
-        ensure!(0 < count, "the battery printed no event hash");
+        ensure!(count > 0, "the battery printed no event hash");
         println!("{count} tests have the same figures and event hash as on this machine");
         Ok(())
     }

@@ -60,7 +60,7 @@ pub(crate) fn buggy(sh: &Shell, figures: &mut Figures) -> Result<()> {
     let lab = solution(sh, "raft")?;
     edit(&lab, "raft/src/persist.rs", "log.entries()[self.terms.len()..]", "log.entries()[..0]")?;
     let counts = check(&lab, &[], 1)?;
-    ensure!(0 < counts.lost_appends, "the check has found no lost append");
+    ensure!(counts.lost_appends > 0, "the check has found no lost append");
     let lost = format!("acknowledged appends that a later read lacks: {}", counts.lost_appends);
     table.push(counts.row("a Raft that does not save its log", &lost));
 
@@ -68,7 +68,7 @@ pub(crate) fn buggy(sh: &Shell, figures: &mut Figures) -> Result<()> {
     let is_repeated = "id.number <= self.last_writes";
     edit(&lab, "kvraft/src/store.rs", is_repeated, &format!("id.number == 0 && {is_repeated}"))?;
     let counts = check(&lab, &[], 1)?;
-    ensure!(0 < counts.repeated_appends, "the check has found no repeated append");
+    ensure!(counts.repeated_appends > 0, "the check has found no repeated append");
     let repeated = format!("appends that a read has more than once: {}", counts.repeated_appends);
     table.push(counts.row("a service without a request table", &repeated));
     figures.table("cluster-buggy", table);

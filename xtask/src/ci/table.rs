@@ -102,7 +102,7 @@ mod tests {
 
     #[test]
     fn the_workflow_runs_every_job() {
-        let mut jobs = Vec::from_iter(STEPS.iter().map(Step::group));
+        let mut jobs: Vec<_> = STEPS.iter().map(Step::group).collect();
         jobs.dedup();
         let matrix = format!("job: [{}]", jobs.join(", "));
         let workflow = include_str!("../../../.github/workflows/ci.yml");

@@ -73,7 +73,7 @@ impl Table {
 impl fmt::Display for Table {
     fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
         let line = |cells: &[String]| {
-            String::from_iter(cells.iter().map(|it| format!("| {} ", it.replace('|', "\\|"))))
+            cells.iter().map(|it| format!("| {} ", it.replace('|', "\\|"))).collect::<String>()
         };
         writeln!(out, "{}|\n{}|", line(&self.columns), "|---".repeat(self.columns.len()))?;
         self.rows.iter().try_for_each(|row| writeln!(out, "{}|", line(row)))

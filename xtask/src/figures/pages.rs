@@ -49,7 +49,7 @@ impl Published {
     }
 
     fn render(&self, template: &str) -> Result<String> {
-        let machines = BTreeSet::from_iter(self.steps.values().map(|it| it.machine.as_str()));
+        let machines: BTreeSet<_> = self.steps.values().map(|it| it.machine.as_str()).collect();
         let template = template
             .replace("](../docs/", "](")
             .replace("{{release}}", &self.release)

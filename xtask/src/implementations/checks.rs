@@ -28,7 +28,7 @@ fn ensure_no_failure(tallies: &[Tally]) -> Result<usize> {
         let name = &tally.name;
         let failed = tally.failed();
         ensure!(failed == 0, "{name} failed {failed} runs; see {RESULTS}");
-        ensure!(0 < tally.passed, "{name} passed no run; see {RESULTS}");
+        ensure!(tally.passed > 0, "{name} passed no run; see {RESULTS}");
     }
     Ok(tallies.iter().map(|it| it.passed).sum())
 }
@@ -60,7 +60,7 @@ pub(crate) fn many_seeds(sh: &Shell, figures: &mut Figures) -> Result<()> {
             tallies.iter().all(|it| it.inconclusive == 0),
             "a run has no verdict; see {RESULTS}"
         );
-        let mut names = Vec::from_iter(group.iter().map(|it| format!("`{}`", it.of.name)));
+        let mut names: Vec<_> = group.iter().map(|it| format!("`{}`", it.of.name)).collect();
         names.dedup();
         let what = format!("{}, with {seeds} seeds", names.join(", "));
         figures.fact(what, format!("no failure in {passed} runs"));

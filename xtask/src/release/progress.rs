@@ -86,7 +86,7 @@ impl<'a> Progress<'a> {
     pub(super) fn ensure_none_is_older(&self, all: &[Step]) -> Result<()> {
         let head = commit(self.sh)?;
         let is_older = |step: &&Step| self.passed(step).is_some_and(|it| it.commit != head);
-        let older = Vec::from_iter(all.iter().filter(is_older).map(|step| step.name));
+        let older: Vec<_> = all.iter().filter(is_older).map(|step| step.name).collect();
         ensure!(
             older.is_empty(),
             "the project has changed since these steps passed: {}\n\

@@ -124,7 +124,8 @@ fn variants(sh: &Shell, selection: &Selection) -> Result<Vec<Row>> {
     if names.is_empty() {
         return Ok(Vec::new());
     }
-    let tests = Vec::from_iter(selection.tests.iter().flatten().map(|it| format!("--tests={it}")));
+    let tests: Vec<_> =
+        selection.tests.iter().flatten().map(|it| format!("--tests={it}")).collect();
     // A run with a few tests must not replace the results of one with all.
     let folder = format!("{FOLDER}/variants-{:08x}", crc32fast::hash(tests.concat().as_bytes()));
     let grade = cmd!(sh, "./grade.sh mutants --variants --until over --resume {folder} {tests...}");

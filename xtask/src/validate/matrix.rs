@@ -40,7 +40,7 @@ pub(crate) struct Count {
 impl Row {
     /// Whether a test caught the mutant. A panic counts only if the panic is the mutant's bug.
     pub(super) fn is_caught(&self) -> bool {
-        0 < self.caught || (self.panics && 0 < self.panicked)
+        self.caught > 0 || (self.panics && self.panicked > 0)
     }
 
     pub(crate) fn failed_seeds(&self) -> usize {

@@ -168,10 +168,10 @@ impl Inventory {
     fn by_rule(&self, rule: &str) -> Selection {
         let mut selection = self.buggy(|name| rule_of(name) == rule);
         let mutants = self.catalogue.mutants().filter(|(of, _)| of.rule() == rule);
-        let mutants = Vec::from_iter(mutants.map(|(_, mutant)| mutant));
+        let mutants: Vec<_> = mutants.map(|(_, mutant)| mutant).collect();
         selection.tests = Some(mutants.iter().flat_map(|it| it.tests.clone()).collect());
         let is_near = |variant: &&Variant| mutants.iter().any(|it| shares_code(variant, it));
-        let mut variants = Vec::from_iter(self.catalogue.variants.iter().filter(is_near));
+        let mut variants: Vec<_> = self.catalogue.variants.iter().filter(is_near).collect();
         // Lab 1 has no other solutions and few variants, so run all of its variants.
         if Letter::of(rule).is_some_and(|it| it.lab == 1) {
             variants = self.catalogue.variants.iter().filter(|it| runs_in_lab(it, 1)).collect();
@@ -244,7 +244,7 @@ mod tests {
     use super::*;
 
     fn select(names: &str) -> Result<Selection> {
-        let names = Vec::from_iter(names.split_whitespace().map(str::to_owned));
+        let names: Vec<_> = names.split_whitespace().map(str::to_owned).collect();
         Inventory::read(&crate::shell::new()?)?.select(&names)
     }
 
@@ -286,7 +286,8 @@ mod tests {
     #[test]
     fn no_rule_is_validated_without_correct_code() -> Result<()> {
         let inventory = Inventory::read(&crate::shell::new()?)?;
-        for rule in BTreeSet::from_iter(inventory.catalogue.mutants().map(|(of, _)| of.rule())) {
+        for rule in inventory.catalogue.mutants().map(|(of, _)| of.rule()).collect::<BTreeSet<_>>()
+        {
             let items = inventory.by_rule(rule).items;
             assert!(
                 items.iter().any(|it| matches!(it.0, Kind::Variant | Kind::OtherRaft)),

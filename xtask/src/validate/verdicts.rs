@@ -21,15 +21,15 @@ impl Verdicts {
             if !mutant.is_caught() {
                 errors.push(format!("the mutant {name} survives"));
             }
-            if 0 < mutant.accused {
+            if mutant.accused > 0 {
                 errors.push(format!("a failure accuses a rule that the mutant {name} keeps"));
             }
         }
         for tally in self.variants.iter().map(tally_of).chain(self.other_rafts.clone()) {
-            if 0 < tally.failed() {
+            if tally.failed() > 0 {
                 errors.push(format!("{} is correct, but loses points", tally.name));
             }
-            if 0 < tally.inconclusive || tally.runs == 0 {
+            if tally.inconclusive > 0 || tally.runs == 0 {
                 errors.push(format!("{} has tests without a verdict", tally.name));
             }
         }
@@ -68,18 +68,18 @@ impl Verdicts {
                 count(|_| true),
                 count(Row::is_caught),
                 count(|it| it.is_caught() && it.caught == 0),
-                count(|it| 0 < it.own),
-                count(|it| 0 < it.accused),
+                count(|it| it.own > 0),
+                count(|it| it.accused > 0),
             ]);
         };
-        let labs = BTreeSet::from_iter(self.mutants.iter().filter_map(|it| it.lab));
+        let labs: BTreeSet<_> = self.mutants.iter().filter_map(|it| it.lab).collect();
         for &lab in &labs {
             add(
                 format!("lab {lab}"),
                 self.mutants.iter().filter(|it| it.lab == Some(lab)).collect(),
             );
         }
-        if 1 < labs.len() {
+        if labs.len() > 1 {
             add("all".to_owned(), self.mutants.iter().collect());
         }
         table
@@ -96,7 +96,7 @@ impl Verdicts {
                 sum(|tally| tally.inconclusive),
             ]);
         };
-        let variants = Vec::from_iter(self.variants.iter().map(tally_of));
+        let variants: Vec<_> = self.variants.iter().map(tally_of).collect();
         if !variants.is_empty() {
             add(format!("{} variants", variants.len()), &variants);
         }

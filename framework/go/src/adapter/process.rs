@@ -127,7 +127,7 @@ impl Process {
         let mut line = self.unfinished_line.lock();
         for piece in printed.split_inclusive(|byte| *byte == b'\n') {
             line.extend(piece);
-            if piece.ends_with(b"\n") || LINE_BYTES_MAX < line.len() {
+            if piece.ends_with(b"\n") || line.len() > LINE_BYTES_MAX {
                 watch::log(
                     console::strip_ansi_codes(String::from_utf8_lossy(&line).trim_end())
                         .into_owned(),

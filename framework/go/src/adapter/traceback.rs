@@ -24,8 +24,8 @@ impl<'a> Traceback<'a> {
             (begins_line, if begins_line { *at } else { printed.len() - at })
         })?;
         let (earlier, report) = printed.split_at(start);
-        let mut message =
-            Vec::from_iter(report.lines().take_while(|it| !it.is_empty()).take(MESSAGE_LINES_MAX));
+        let mut message: Vec<_> =
+            report.lines().take_while(|it| !it.is_empty()).take(MESSAGE_LINES_MAX).collect();
         message.retain(|line| !line.starts_with("[signal "));
         if report.starts_with("fatal error: the program calls os.Exit") {
             message.extend(earlier.lines().last()); // the text of `log.Fatal`
@@ -36,7 +36,7 @@ impl<'a> Traceback<'a> {
             let function = call.strip_suffix(')')?.rsplit_once('(')?.0.rsplit('/').next()?;
             Some((function, format!("{}:{}", description.own_file(file)?, rest.split(' ').next()?)))
         };
-        let mut frames = Vec::from_iter(lines.clone().zip(lines.skip(1)).filter_map(frame));
+        let mut frames: Vec<_> = lines.clone().zip(lines.skip(1)).filter_map(frame).collect();
         frames.dedup();
         frames.truncate(FRAMES_MAX);
         Some(Self { earlier, message: message.join("\n"), frames })

@@ -56,7 +56,7 @@ impl VersionedStore for Client {
 fn outcome(method: &str, error: &str, allowed: &[PutOutcome]) -> PutOutcome {
     let found = allowed.iter().copied().find(|outcome| error_of(*outcome) == error);
     found.unwrap_or_else(|| {
-        let names = Vec::from_iter(allowed.iter().copied().map(error_of)).join(", ");
+        let names = allowed.iter().copied().map(error_of).collect::<Vec<_>>().join(", ");
         labrt_host::fail(format!(
             "the clerk's `{method}` returns the error {error}\nit must return one of {names}"
         ))

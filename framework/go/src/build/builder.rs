@@ -107,7 +107,7 @@ impl Builder {
         let by_age = |folder: &str| {
             let entries = fs::read_dir(self.cache.join(folder)).into_iter().flatten().flatten();
             let age = |it: &fs::DirEntry| it.metadata().ok()?.modified().ok()?.elapsed().ok();
-            let mut aged = Vec::from_iter(entries.filter_map(|it| Some((age(&it)?, it.path()))));
+            let mut aged: Vec<_> = entries.filter_map(|it| Some((age(&it)?, it.path()))).collect();
             aged.sort();
             aged.into_iter()
         };
@@ -115,7 +115,7 @@ impl Builder {
         for (_, file) in by_age("code").skip(CACHED_MAX) {
             let _ = fs::remove_file(file);
         }
-        for (_, folder) in by_age("work").filter(|(age, _)| ABANDONED < *age) {
+        for (_, folder) in by_age("work").filter(|(age, _)| *age > ABANDONED) {
             let _ = fs::remove_dir_all(folder);
         }
     }

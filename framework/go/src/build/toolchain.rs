@@ -96,7 +96,7 @@ impl Toolchain {
     }
 
     pub(crate) fn is_untested(&self) -> bool {
-        NEWEST < self.release()
+        self.release() > NEWEST
     }
 
     pub(super) fn command(&self, program: impl AsRef<OsStr>) -> Command {

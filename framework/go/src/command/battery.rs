@@ -37,7 +37,7 @@ pub(super) fn run(solution: &Solution<'_>) -> Result<u8, Error> {
     let causes = tally.causes();
     let is_detailed =
         |it: &&Cause<'_>| it.severity == causes[0].severity && it.severity != Severity::LabOnly;
-    let detailed = Vec::from_iter(causes.iter().filter(is_detailed).take(DETAILED_MAX));
+    let detailed: Vec<_> = causes.iter().filter(is_detailed).take(DETAILED_MAX).collect();
     let texts: Result<Vec<String>, Error> = report::during("the pictures", || {
         pool.install(|| {
             detailed.par_iter().map(|cause| in_detail(solution, cause.example)).collect()
@@ -82,7 +82,7 @@ fn run_all(solution: &Solution<'_>, pool: &rayon::ThreadPool) -> Result<Tally, E
     // With the longest runs first, no core is idle at the end.
     later.sort_by_key(|test| Reverse(cost(test)));
     run_tests(&elections)?;
-    if 1 < elections.len() && tally.lock().has_only_failures() && !interrupt::was_received() {
+    if elections.len() > 1 && tally.lock().has_only_failures() && !interrupt::was_received() {
         for test in later.extract_if(.., |test| package_of(test).has_raft()) {
             tally.lock().skip(test, Skip::inapplicable("no election test passes yet"));
         }

@@ -75,7 +75,7 @@ pub(super) fn run(solution: &Solution<'_>, seed: u64) -> Result<u8, Error> {
 
 /// Lists the solution's print output in full, because the columns of a trace cut long lines.
 fn list_prints(picture: &Picture) {
-    if 0 < picture.left_out {
+    if picture.left_out > 0 {
         say("note    the run is long, so earlier prints may be missing");
     }
     for event in picture.events.iter().filter(|it| it.kind == Kind::Print) {

@@ -255,7 +255,7 @@ impl<'a> Solution<'a> {
             .iter()
             .filter(|(other, _)| other.has_raft() == package.has_raft())
             .flat_map(|(_, subject)| &subject.spec.description.methods);
-        let known = BTreeSet::from_iter(earlier.map(|method| &method.service));
+        let known: BTreeSet<_> = earlier.map(|method| &method.service).collect();
         for method in &description.methods {
             if method.unexported.is_empty() || known.contains(&method.service) {
                 continue;

@@ -26,7 +26,7 @@ impl Mapping {
     /// Applies a mapping file with this `text`. Each role that the file names is replaced.
     pub(crate) fn correct(&mut self, text: &str, methods: &[Method]) -> Result<(), String> {
         self.apply(text, methods)
-            .map_err(|why| Vec::from_iter(why.lines().map(shortened)).join("\n"))
+            .map_err(|why| why.lines().map(shortened).collect::<Vec<_>>().join("\n"))
     }
 
     fn apply(&mut self, text: &str, methods: &[Method]) -> Result<(), String> {
@@ -36,7 +36,7 @@ impl Mapping {
         }
         for (name, section) in file.methods {
             let Some(method) = methods.iter().find(|it| it.name == name) else {
-                let known = Vec::from_iter(methods.iter().map(|it| format!("[{}]", it.name)));
+                let known: Vec<_> = methods.iter().map(|it| format!("[{}]", it.name)).collect();
                 return Err(format!(
                     "`{name}` is no RPC handler; the sections can be {}",
                     known.join(", ")
@@ -58,7 +58,7 @@ impl Mapping {
 
 /// Leaves out the middle of a long line. The cause is often at its end.
 fn shortened(line: &str) -> String {
-    let chars = Vec::from_iter(line.chars());
+    let chars: Vec<_> = line.chars().collect();
     if chars.len() <= SHOWN_CHARS_MAX {
         return line.to_owned();
     }

@@ -20,10 +20,13 @@ const ROUNDS_MIN: usize = 3;
 const MOSTLY: f64 = 0.7;
 
 pub(crate) fn infer(methods: &[Method], run: &Observations) -> Mapping {
-    let mut all = Vec::from_iter(methods.iter().map(|method| {
-        let samples = run.samples.iter().filter(|it| it.method == method.name).collect();
-        Evidence { method, samples, run, numbering: Numbering::WithHiddenNoOps }
-    }));
+    let mut all: Vec<_> = methods
+        .iter()
+        .map(|method| {
+            let samples = run.samples.iter().filter(|it| it.method == method.name).collect();
+            Evidence { method, samples, run, numbering: Numbering::WithHiddenNoOps }
+        })
+        .collect();
     if !all.iter().any(Evidence::confirms_numbering) {
         all.iter_mut().for_each(|it| it.numbering = Numbering::Applied);
     }
@@ -80,7 +83,7 @@ impl Evidence<'_> {
         let role = Role::PrevLogIndex;
         let entries = self.samples.iter().filter_map(|it| self.run.first_entry(it, self.method));
         let mut sources = role.candidates(self.method).flat_map(|field| readings(role, field));
-        ROUNDS_MIN <= BTreeSet::from_iter(entries.map(|it| it.term)).len()
+        entries.map(|it| it.term).collect::<BTreeSet<_>>().len() >= ROUNDS_MIN
             && sources.any(|it| self.agreement(role, &it) == Some(1.0))
     }
 
@@ -95,12 +98,12 @@ impl Evidence<'_> {
         // meanwhile.
         for spelling in [Spelling::Exact, Spelling::Near, Spelling::Other, Spelling::Other] {
             for &role in rpc.roles() {
-                let fitting = Vec::from_iter(
-                    role.candidates(self.method)
-                        .filter(|it| role.spelling_of(&it.path) == spelling)
-                        .filter(|it| is_free(it, &fields))
-                        .filter_map(|it| self.source(role, it, is_shifted)),
-                );
+                let fitting: Vec<_> = role
+                    .candidates(self.method)
+                    .filter(|it| role.spelling_of(&it.path) == spelling)
+                    .filter(|it| is_free(it, &fields))
+                    .filter_map(|it| self.source(role, it, is_shifted))
+                    .collect();
                 if let Some(source) = self.without_rival(role, fitting) {
                     fields.entry(role).or_insert(source);
                 }
@@ -116,10 +119,9 @@ impl Evidence<'_> {
 
     fn status_code(&self, role: Role, taken: &BTreeMap<Role, Source>) -> Option<Source> {
         let free = status::candidates(role, self.method).filter(|it| is_free(it, taken));
-        let mut fitting = Vec::from_iter(
-            free.filter_map(|field| status::infer(role, field, self.method, self.run)),
-        );
-        if 1 < fitting.len() {
+        let mut fitting: Vec<_> =
+            free.filter_map(|field| status::infer(role, field, self.method, self.run)).collect();
+        if fitting.len() > 1 {
             // Prefer a field with named codes to one that holds a literal, such as -1 or an empty
             // string.
             fitting.retain(|source| {
@@ -136,7 +138,7 @@ impl Evidence<'_> {
             // If no list has ever begun with a command, the list's elements are not the paper's
             // entries.
             let has_entry = |sample: &&Sample| self.run.first_entry(sample, self.method).is_some();
-            if role == Role::EntryTerm && 0 < self.run.rounds && !self.samples.iter().any(has_entry)
+            if role == Role::EntryTerm && self.run.rounds > 0 && !self.samples.iter().any(has_entry)
             {
                 continue;
             }
@@ -160,16 +162,16 @@ impl Evidence<'_> {
     }
 
     fn is_plausible(&self, role: Role, source: &Source) -> bool {
-        self.agreement(role, source).is_none_or(|share| MOSTLY <= share)
+        self.agreement(role, source).is_none_or(|share| share >= MOSTLY)
     }
 
     fn without_rival(&self, role: Role, mut fitting: Vec<Source>) -> Option<Source> {
-        if 1 < fitting.len() {
+        if fitting.len() > 1 {
             fitting.retain(|it| it.is_plain() && self.agreement(role, it) == Some(1.0));
         }
         // The probe causes elections only when all entries are committed, so it cannot tell the
         // last entry from the last committed one. The field's name must decide.
-        if 1 < fitting.len() && matches!(role, Role::LastLogIndex | Role::LastLogTerm) {
+        if fitting.len() > 1 && matches!(role, Role::LastLogIndex | Role::LastLogTerm) {
             fitting.retain(|it| !it.path.to_lowercase().contains("commit"));
         }
         if fitting.len() == 1 { fitting.pop() } else { None }
@@ -189,7 +191,7 @@ impl Evidence<'_> {
         if matches!(role, Role::EntryCommand | Role::Data) {
             return self.holds_payload(field).then_some(plain);
         }
-        if ROUNDS_MIN <= self.run.rounds && (role != Role::Done || spelling == Spelling::Exact) {
+        if self.run.rounds >= ROUNDS_MIN && (role != Role::Done || spelling == Spelling::Exact) {
             let is_always_right =
                 |it: &Source| self.agreement(role, it) == Some(1.0) && self.is_informative(role);
             if let Some(confirmed) = readings(role, field).into_iter().find(is_always_right) {
@@ -252,7 +254,7 @@ impl Evidence<'_> {
             };
             Some(self.run.expected(role, sample, self.method, self.numbering)?.contains(&number))
         };
-        let results = Vec::from_iter(self.samples.iter().filter_map(is_right));
+        let results: Vec<_> = self.samples.iter().filter_map(is_right).collect();
         let right_count = results.iter().filter(|it| **it).count();
         (!results.is_empty()).then(|| right_count as f64 / results.len() as f64)
     }

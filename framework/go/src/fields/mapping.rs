@@ -79,7 +79,7 @@ impl MethodMapping {
             Some(names) => format!("{role} (perhaps {})", names.join(" or ")),
             None => format!("{role}"),
         };
-        Vec::from_iter(self.missing().into_iter().map(describe)).join(", ")
+        self.missing().into_iter().map(describe).collect::<Vec<_>>().join(", ")
     }
 
     fn is_readable(&self) -> bool {
@@ -168,10 +168,9 @@ impl Mapping {
             let differing = method.fields.iter().filter(|(role, it)| {
                 !it.is_plain() || role.spelling_of(&it.path) != Spelling::Exact
             });
-            let mut facts = Vec::from_iter(
-                differing
-                    .map(|(role, it)| format!("{role} = {}", toml::Value::from(it.to_string()))),
-            );
+            let mut facts: Vec<_> = differing
+                .map(|(role, it)| format!("{role} = {}", toml::Value::from(it.to_string())))
+                .collect();
             match method.rpc {
                 Rpc::Mixed => facts.push("it carries several kinds of messages".to_owned()),
                 Rpc::Other => facts.push("it has no entries, vote or snapshot".to_owned()),

@@ -110,7 +110,7 @@ impl Observations {
     /// The number of leaders up to `term`.
     fn leader_count(&self, term: u64) -> u64 {
         let leaders = self.ticks.iter().flatten().filter(|it| it.is_leader && it.term <= term);
-        BTreeSet::from_iter(leaders.map(|it| it.term)).len() as u64
+        leaders.map(|it| it.term).collect::<BTreeSet<_>>().len() as u64
     }
 
     pub(super) fn first_entry(&self, sample: &Sample, method: &Method) -> Option<Started> {

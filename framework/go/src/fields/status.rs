@@ -70,7 +70,7 @@ fn add_equivalents(accepting: &mut Vec<Code>, field: &Field, refusing: &BTreeSet
     if field.codes.iter().all(|code| code.tests.is_empty()) {
         return;
     }
-    let refusing = Vec::from_iter(refusing.iter().filter_map(|value| code_for(value, field)));
+    let refusing: Vec<_> = refusing.iter().filter_map(|value| code_for(value, field)).collect();
     for code in &field.codes {
         let is_alike = |other: &Code| other.tests == code.tests;
         let is_new = accepting.iter().all(|known| known.value != code.value);

@@ -50,7 +50,7 @@ mod tests {
     fn hints() -> Vec<(&'static str, &'static str)> {
         let is_tested = |id| Letter::of(id).is_some_and(|it| it.lab <= 4);
         let rules = RULES.iter().filter(|rule| is_tested(rule.id));
-        let mut hints = Vec::from_iter(rules.map(|rule| (rule.id, rule.hint)));
+        let mut hints: Vec<_> = rules.map(|rule| (rule.id, rule.hint)).collect();
         for breach in Breach::all() {
             if breach == Breach::NOT_REACHED || breach.rules.first().is_some_and(|it| is_tested(it))
             {
@@ -85,7 +85,7 @@ mod tests {
     #[test]
     fn each_hint_replaces_one_of_the_battery() {
         let hints = hints();
-        let mut unknown = Vec::from_iter(HINTS.iter().map(|(id, _)| *id));
+        let mut unknown: Vec<_> = HINTS.iter().map(|(id, _)| *id).collect();
         unknown.retain(|id| hints.iter().all(|(known, _)| known != id));
         assert_eq!(unknown, ["THREAD_ENDED"], "only a trail has that one");
     }

@@ -64,7 +64,7 @@ impl Progress {
     pub(crate) fn refresh(&self) {
         let message = self.runs.lock().describe(self.bar.elapsed());
         let mut logged = self.logged.lock();
-        if self.bar.is_hidden() && LOG_INTERVAL < logged.elapsed() {
+        if self.bar.is_hidden() && logged.elapsed() > LOG_INTERVAL {
             *logged = Instant::now();
             let total = self.bar.length().unwrap_or_default();
             remark(format!("done    {} of {total} runs; {message}", self.bar.position()));
@@ -85,7 +85,7 @@ mod tests {
 
     #[test]
     fn only_running_tests_are_named_and_an_estimate_needs_finished_ones() {
-        let tests = Vec::from_iter(TESTS.iter().filter(|test| test.part == "2A"));
+        let tests: Vec<_> = TESTS.iter().filter(|test| test.part == "2A").collect();
         let progress = Progress::new(&tests, 1);
         let during =
             |test| progress.during(test, || progress.runs.lock().describe(Duration::from_secs(10)));

@@ -47,7 +47,7 @@ pub(crate) fn print_result(tally: &Tally, causes: &[Cause<'_>]) {
 
     let selected = || TESTS.iter().filter(|test| tally.tests.contains_key(test.name));
     if has_passed && selected().all(|test| !test.part.ends_with(['X', 'R'])) {
-        let mut tested = selected().filter(|test| 0 < tally.tests[test.name].runs);
+        let mut tested = selected().filter(|test| tally.tests[test.name].runs > 0);
         let lab = tested.next_back().map_or("2", |test| &test.part[..1]);
         say(format!(
             "next    these were only MIT's tests; parts {lab}X and {lab}R look for bugs that they miss"
@@ -61,7 +61,7 @@ fn findings(tally: &Tally, causes: &[Cause<'_>]) -> String {
     let risks = counted(count(Severity::Risk), "risk", "risks");
     let runs =
         format!("{} of {}", counted(tally.run_count(), "run", "runs"), tested_packages(tally));
-    let has_failures = 0 < count(Severity::Bug) + count(Severity::Risk);
+    let has_failures = count(Severity::Bug) + count(Severity::Risk) > 0;
     if tally.run_count() == 0 {
         "no test was run".to_owned()
     } else if !has_failures && tally.demanded.is_empty() && tally.exit_code() != PASSED {
@@ -79,9 +79,9 @@ fn findings(tally: &Tally, causes: &[Cause<'_>]) -> String {
 /// Names the packages that have had a run, so that the result says nothing about the others.
 fn tested_packages(tally: &Tally) -> String {
     let has_run = |test: &&Test| tally.tests.get(test.name).is_some_and(|it| it.runs > 0);
-    let tested = Vec::from_iter(TESTS.iter().filter(has_run).map(package_of));
+    let tested: Vec<_> = TESTS.iter().filter(has_run).map(package_of).collect();
     let packages = Package::ALL.into_iter().filter(|package| tested.contains(package));
-    listed(&Vec::from_iter(packages.map(Package::name)))
+    listed(&packages.map(Package::name).collect::<Vec<_>>())
 }
 
 /// Joins `names`, as in `a, b and c`.
@@ -113,7 +113,7 @@ fn print_skipped(tally: &Tally) {
                 || tests.iter().filter(|other| package_of(other) == package_of(test));
             let name = if tests.iter().all(is_skipped) {
                 test.part.to_owned()
-            } else if NAMES_MAX < same_package().count() && same_package().all(is_skipped) {
+            } else if same_package().count() > NAMES_MAX && same_package().all(is_skipped) {
                 format!("{} tests of {}", same_package().count(), test.part)
             } else {
                 test.name.to_owned()
@@ -126,7 +126,7 @@ fn print_skipped(tally: &Tally) {
         let mut line = label.to_owned();
         for piece in names.iter().map(|name| format!(" {name},")).chain([format!(" because {why}")])
         {
-            if LINE_CHARS_MAX < line.len() + piece.len() {
+            if line.len() + piece.len() > LINE_CHARS_MAX {
                 say(std::mem::replace(&mut line, " ".repeat(label.len())));
             }
             line += &piece;
@@ -146,7 +146,7 @@ fn skipped_in_brief(tally: &Tally) -> Option<String> {
         let count = tests.iter().filter(is_skipped).count();
         if count == tests.len() {
             whole_parts.push(part);
-        } else if 0 < count {
+        } else if count > 0 {
             pieces.push(format!("{count} of the {} tests of {part}", tests.len()));
         }
     }

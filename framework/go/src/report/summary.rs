@@ -18,7 +18,7 @@ const FACTS_MAX: usize = 2;
 
 pub(crate) fn print_table(tally: &Tally, edition: Edition) {
     let parts = || TESTS.chunk_by(|a, b| a.part == b.part);
-    if 0 < tally.run_count() {
+    if tally.run_count() > 0 {
         say("\nRuns by outcome; one bug can fail many runs");
         say("part  yours    runs  passed    bugs   risks  lab only  no verdict");
         parts().filter_map(|tests| row(tally, tests, edition)).for_each(say);
@@ -40,7 +40,7 @@ fn row(tally: &Tally, tests: &[Test], edition: Edition) -> Option<String> {
     let lab_only = count(Severity::LabOnly) + count(Severity::Challenge);
     let rest = runs - passed - bugs - risks - lab_only;
     let own = edition.name_of(part).unwrap_or("-".to_owned());
-    (0 < runs).then(|| {
+    (runs > 0).then(|| {
         format!("{part:6}{own:5}{runs:8}{passed:8}{bugs:8}{risks:8}{lab_only:10}{rest:12}")
     })
 }
@@ -135,13 +135,15 @@ fn failed_tests(tally: &Tally, cause: &Cause<'_>) -> String {
     for run in &cause.members {
         *counts.entry(run.test.name).or_default() += run.count;
     }
-    let mut names = Vec::from_iter(counts.iter().take(NAMES_MAX).map(|(test, count)| {
-        match tally.tests[test].runs {
+    let mut names: Vec<_> = counts
+        .iter()
+        .take(NAMES_MAX)
+        .map(|(test, count)| match tally.tests[test].runs {
             1 => (*test).to_owned(),
             runs => format!("{test} ({count} of {runs} runs)"),
-        }
-    }));
-    if NAMES_MAX < counts.len() {
+        })
+        .collect();
+    if counts.len() > NAMES_MAX {
         names.push(format!("and {} more", counts.len() - NAMES_MAX));
     }
     names.join(", ")

@@ -191,7 +191,7 @@ impl Tally {
     pub(super) fn warnings(&self) -> Vec<&Warning> {
         let kinds =
             self.failures.values().flat_map(|run| [&run.failure.kind, &run.failure.origin_kind]);
-        let shown = BTreeSet::from_iter(kinds.flatten());
+        let shown: BTreeSet<_> = kinds.flatten().collect();
         self.warnings
             .iter()
             .filter(|(kind, _)| !shown.contains(kind))
@@ -220,11 +220,11 @@ impl Tally {
         }
         let mut causes = Vec::new();
         for ((severity, _), runs) in groups {
-            let failures = Vec::from_iter(runs.iter().map(|it| &it.failure));
+            let failures: Vec<_> = runs.iter().map(|it| &it.failure).collect();
             // Avoid a randomized test as the example, because it takes longest to repeat.
             let found = lab_record::causes(&failures, |it| is_randomized(runs[it].test));
             causes.extend(found.into_iter().map(|cause| {
-                let members = Vec::from_iter(cause.members.iter().map(|it| runs[*it]));
+                let members: Vec<_> = cause.members.iter().map(|it| runs[*it]).collect();
                 let mut example = runs[cause.example];
                 if example.is_scripted() {
                     let real = members.iter().copied().filter(|it| !it.is_scripted());

@@ -31,7 +31,7 @@ pub(crate) fn remark(text: impl Display) {
 
 /// Indents the lines, and puts `label` in front of the first one.
 pub(crate) fn labelled(label: &str, lines: impl IntoIterator<Item = impl Display>) -> String {
-    let lines = Vec::from_iter(lines.into_iter().map(|line| line.to_string()));
+    let lines: Vec<_> = lines.into_iter().map(|line| line.to_string()).collect();
     format!("{label:7} {}", lines.join("\n        "))
 }
 

@@ -31,7 +31,7 @@ impl Profile {
     }
 
     pub(crate) fn is_slow(&self) -> bool {
-        SLOW <= self.time_per_trial()
+        self.time_per_trial() >= SLOW
     }
 
     /// Formats the profile for the report. A function's share includes its calls of libraries.

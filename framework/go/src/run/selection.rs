@@ -19,7 +19,7 @@ const LABS: [(char, &str); 4] = [
 /// The tests that `names` select, or all tests if `names` is empty.
 pub(crate) fn select(names: &[String], layout: &Layout) -> Vec<&'static Test> {
     let named = names.iter().flat_map(|name| preferred(tests_named(name), layout));
-    let named = Vec::from_iter(named.map(|test| test.name));
+    let named: Vec<_> = named.map(|test| test.name).collect();
     TESTS.iter().filter(|test| names.is_empty() || named.contains(&test.name)).collect()
 }
 
@@ -77,14 +77,14 @@ fn unknown_name(word: &str, edition: Edition) -> String {
     let mut lines = vec![format!("there is no part and no test `{word}`")];
     for (lab, packages) in LABS {
         let tests = TESTS.iter().filter(|test| test.part.starts_with(lab));
-        let mut parts = Vec::from_iter(tests.map(|test| edition.both_names(test.part)));
+        let mut parts: Vec<_> = tests.map(|test| edition.both_names(test.part)).collect();
         parts.dedup();
         lines.push(format!("the parts of {packages} are {}", parts.join(", ")));
     }
     let (part, name) = word.split_once("::").unwrap_or(("", word));
     let bare = |test: &Test| test.name.rsplit(':').next().unwrap_or_default();
-    let in_part =
-        Vec::from_iter(TESTS.iter().filter(|it| it.part.eq_ignore_ascii_case(part)).map(bare));
+    let in_part: Vec<_> =
+        TESTS.iter().filter(|it| it.part.eq_ignore_ascii_case(part)).map(bare).collect();
     // MIT's names have the form `TestBackup2B`.
     let similarity = |test: &Test| {
         strsim::sorensen_dice(
@@ -95,7 +95,7 @@ fn unknown_name(word: &str, edition: Edition) -> String {
     let nearest = TESTS.iter().max_by(|a, b| similarity(a).total_cmp(&similarity(b)));
     if !in_part.is_empty() {
         lines.push(format!("part {part} has {}", in_part.join(", ")));
-    } else if let Some(test) = nearest.filter(|it| 0.5 < similarity(it)) {
+    } else if let Some(test) = nearest.filter(|it| similarity(it) > 0.5) {
         lines.push(format!("the nearest test is {}", test.name));
     }
     lines.join("\n")

@@ -133,7 +133,7 @@ impl Subject {
         };
         if let Some(failure) = finding.failure.as_ref().filter(|it| may_lack_addresses(it)) {
             let facts = failure.facts.iter().map(|fact| fact.words.trim());
-            let facts = Vec::from_iter(facts.take(2)).join("\n");
+            let facts = facts.take(2).collect::<Vec<_>>().join("\n");
             return Err(Error::machine(format!("{} cannot finish\n{facts}", order.test)));
         }
         let appendix = Appendix::read(&output.stderr);

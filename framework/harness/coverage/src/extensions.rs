@@ -97,7 +97,7 @@ impl Extensions {
         let server = &self.servers[number];
         let phases = [
             server.is_pre_voting.then_some(Circumstance::PreVoting),
-            (0 < server.read_count).then_some(Circumstance::ReadWaits),
+            (server.read_count > 0).then_some(Circumstance::ReadWaits),
             self.transfer_of(number),
             self.change_of(number),
             self.membership_of(number),

@@ -120,7 +120,7 @@ impl Reasons {
         guesses.sort_by_key(|guess| Reverse((guess.strength, guess.source_count)));
         // Next to a strong reason, a single weak one would only distract.
         if guesses.first().is_some_and(|first| first.strength == Strength::Strong) {
-            guesses.retain(|guess| 1 < guess.clarity());
+            guesses.retain(|guess| guess.clarity() > 1);
         }
         guesses
     }

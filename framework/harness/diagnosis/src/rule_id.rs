@@ -83,7 +83,7 @@ mod tests {
 
     #[test]
     fn each_rule_of_the_guide_has_an_id() {
-        let typed = Vec::from_iter(RuleId::ALL.iter().map(|it| it.as_str()));
-        assert_eq!(typed, Vec::from_iter(lab_rules::RULES.iter().map(|it| it.id)));
+        let typed: Vec<_> = RuleId::ALL.iter().map(|it| it.as_str()).collect();
+        assert_eq!(typed, lab_rules::RULES.iter().map(|it| it.id).collect::<Vec<_>>());
     }
 }

@@ -82,7 +82,7 @@ impl<'a> Drawing<'a> {
             round.count += u32::from(round.to == to);
             let place = round.place;
             let count = round.count;
-            if OFTEN <= count {
+            if count >= OFTEN {
                 let millis = (at - self.events[place].at) / 1000;
                 self.meanings[place].repeats = Repeats::Requests { count, millis };
                 self.events[place].kind = Kind::Step;
@@ -112,7 +112,7 @@ impl<'a> Drawing<'a> {
         let client = call.from.client();
         let is_again = call.is_copy();
         let took = micros(call.arrived?).saturating_sub(micros(call.sent));
-        let late = (LATE < took).then_some(took);
+        let late = (took > LATE).then_some(took);
         let (what, index, kind) = match self.answer_to_group(call) {
             Some((what, kind)) => (what, None, kind),
             None => {

@@ -102,7 +102,7 @@ impl Drawing<'_> {
                 if takes.is_none() && dropped == 0 && commit.is_none() {
                     return Some((Happening::Agrees, span));
                 }
-                (Happening::Accepts { takes, has_conflict: 0 < dropped, commit }, span)
+                (Happening::Accepts { takes, has_conflict: dropped > 0, commit }, span)
             }
             Rpc::Snapshot { term, last } => {
                 if let Some(refusal) = by_term(term) {

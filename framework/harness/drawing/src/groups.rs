@@ -66,7 +66,7 @@ impl<'a> Drawing<'a> {
         let group = self.called_group(call)?;
         let (_, body) = call.reply.as_ref()?;
         let bytes = body.byte_count;
-        let is_long = REPLY_BYTES_MAX < bytes;
+        let is_long = bytes > REPLY_BYTES_MAX;
         let reply = if is_long { format!("{bytes} bytes") } else { body.detail() };
         let matters = group != Label::Controller
             && (is_long || self.lanes[self.lane_of(call.to)].shown.role == Role::Leader);

@@ -11,7 +11,7 @@ const LABELS_MAX: usize = 2_000;
 
 /// The last labels and roles in the picture of `trace`.
 pub fn labels(trace: &Trace) -> Vec<VariableChange> {
-    let names = Vec::from_iter(trace.groups.iter().flat_map(|members| &members.names));
+    let names: Vec<_> = trace.groups.iter().flat_map(|members| &members.names).collect();
     let mut labels = Vec::new();
     for event in draw(trace, None).events {
         let Some(&server) = names.get(event.lane) else { continue };

@@ -35,7 +35,7 @@ impl Links {
     pub(crate) fn is_alone(&self, server: usize) -> bool {
         let mut others = (0..self.servers).filter(|other| *other != server);
         // A server without peers is cut off from nobody.
-        1 < self.servers
+        self.servers > 1
             && others.all(|other| !self.passes(server, other) && !self.passes(other, server))
     }
 

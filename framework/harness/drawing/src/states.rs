@@ -53,7 +53,8 @@ impl Drawing<'_> {
             }
         }
         if let Some(ended) = history.ended {
-            let states = BTreeSet::from_iter(updates.iter().map(|it| (it.lane, it.state.clone())));
+            let states: BTreeSet<_> =
+                updates.iter().map(|it| (it.lane, it.state.clone())).collect();
             updates.extend(states.into_iter().map(|(lane, state)| StateUpdate {
                 at: micros(ended),
                 lane,
@@ -83,7 +84,7 @@ fn changed_rows(before: &Fields, after: &Fields) -> Vec<(String, String)> {
 }
 
 fn add_rows<'a>(path: String, value: &'a str, depth: usize, rows: &mut Vec<(String, &'a str)>) {
-    if (depth == 0 || STRUCT_CHARS < value.len())
+    if (depth == 0 || value.len() > STRUCT_CHARS)
         && depth < DEPTH_MAX
         && let Some(inner) = Compound::parse(value).filter(Compound::is_struct)
     {

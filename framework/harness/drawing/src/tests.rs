@@ -165,7 +165,7 @@ fn a_leader_that_steps_down_in_its_term_is_drawn_as_a_follower() {
         drawing.state_returned(0, labapi::State { term, is_leader });
     }
     let events = drawing.picture().events;
-    let text = Vec::from_iter(events.iter().map(|it| &it.words));
+    let text: Vec<_> = events.iter().map(|it| &it.words).collect();
     assert_eq!(text, ["says: leads term 2", "says: no longer leads term 2"]);
     assert_eq!(events[1].now.role, Some(lab_picture::Role::Follower));
 }

@@ -149,7 +149,7 @@ impl Evidence {
         writeln!(f, "        because {because}")?;
 
         let last = self.order.len().saturating_sub(LINES_MAX);
-        if 0 < last {
+        if last > 0 {
             let earlier = counted(last, "operation that fits", "operations that fit");
             writeln!(f, "before  {earlier}, and then in this order")?;
         }
@@ -162,7 +162,7 @@ impl Evidence {
         for (at, operation) in open.iter().take(LINES_MAX).enumerate() {
             line(f, if at == 0 { "open" } else { "" }, operation, &operation.words)?;
         }
-        if LINES_MAX < open.len() {
+        if open.len() > LINES_MAX {
             writeln!(f, "        and {} more that were under way", open.len() - LINES_MAX)?;
         }
         write!(
@@ -213,7 +213,7 @@ fn quoted(value: &str, around: usize) -> String {
     }
     let part: String = value[from..].chars().take(VALUE_CHARS_MAX).collect();
     let left = value.len() - from - part.len();
-    let before = if 0 < from { format!("({from} bytes) ..") } else { String::new() };
-    let after = if 0 < left { format!(".. ({left} bytes)") } else { String::new() };
+    let before = if from > 0 { format!("({from} bytes) ..") } else { String::new() };
+    let after = if left > 0 { format!(".. ({left} bytes)") } else { String::new() };
     format!("{before}{part:?}{after}")
 }

@@ -111,7 +111,7 @@ fn gave_up(open: &[(&str, Search<'_>)], keys: usize, steps: u64, is_full: bool) 
         let operations = search.operations.len();
         text += &format!("\n  key {key:?}: {operations} operations");
     }
-    if KEYS_SHOWN < count {
+    if count > KEYS_SHOWN {
         text += &format!("\n  and {} more", count - KEYS_SHOWN);
     }
     text

@@ -165,7 +165,7 @@ impl<'a> Fields<'a> {
     /// Collects the fields of `parent` and of its nested structs. Returns whether `parent` is a
     /// struct.
     fn search(&mut self, parent: Value<'a>, depth: u8) -> bool {
-        if DEPTH_MAX <= depth {
+        if depth >= DEPTH_MAX {
             return false;
         }
         let Some(children) = parent.fields() else { return false };
@@ -301,7 +301,7 @@ pub(crate) fn is_negative(value: Value<'_>) -> bool {
 /// The first field with this name, in `parent` or in a struct inside it.
 pub(crate) fn find<'a>(parent: Value<'a>, name: &str) -> Option<Value<'a>> {
     fn below<'a>(parent: Value<'a>, name: &str, depth: u8) -> Option<Value<'a>> {
-        if DEPTH_MAX <= depth {
+        if depth >= DEPTH_MAX {
             return None;
         }
         parent
@@ -317,7 +317,7 @@ pub(crate) fn first_bytes(value: Value<'_>) -> Option<Value<'_>> {
         if value.as_bytes().is_some() {
             return Some(value);
         }
-        if DEPTH_MAX <= depth {
+        if depth >= DEPTH_MAX {
             return None;
         }
         value.fields()?.find_map(|(_, it)| below(it, depth + 1))

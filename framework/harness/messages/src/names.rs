@@ -7,7 +7,7 @@ use crate::fields::{Fields, number};
 /// Whether the method, a variant, or a flag that is set names this request a pre-vote.
 pub(crate) fn is_named_pre_vote(method: &str, fields: &Fields<'_>) -> bool {
     let marks_it = |(name, value): &(&[u8], Value<'_>)| {
-        let is_set = value.as_bool() == Some(true) || number(*value).is_some_and(|it| 0 < it);
+        let is_set = value.as_bool() == Some(true) || number(*value).is_some_and(|it| it > 0);
         let variant = from_bytes::<&str>(value.bytes());
         is_set && is_pre_vote_name(name) || variant.is_ok_and(|it| is_pre_vote_name(it.as_bytes()))
     };

@@ -48,12 +48,12 @@ impl Evidence {
         self.likeliest.leader_commit |= request.is_none(Field::LeaderCommit);
         let entries = request.value(Field::Entries).and_then(|it| unwrapped(it).elements());
         let length = entries.map_or(0, Iterator::count) as u64;
-        if 0 < length && request.is_none(Field::PrevLogIndex) {
+        if length > 0 && request.is_none(Field::PrevLogIndex) {
             self.lengths.insert(length);
             self.likeliest.log = request.value(Field::PrevLogIndex).is_some_and(is_negative);
         }
         if self.lengths.is_empty() {
-            return (0 < length).then(Numbering::default);
+            return (length > 0).then(Numbering::default);
         }
         for (field, index) in self.named_indexes(request) {
             if let Some(log) = self.is_zero_based(field, index) {
@@ -69,7 +69,7 @@ impl Evidence {
 
     /// The fields of a request that name an entry, and that may count from 0.
     fn named_indexes(&self, request: &Fields<'_>) -> Vec<(Field, u64)> {
-        let has_term = |field| request.number(field).is_some_and(|term| 0 < term);
+        let has_term = |field| request.number(field).is_some_and(|term| term > 0);
         let fields = [
             (Field::PrevLogIndex, has_term(Field::PrevLogTerm)),
             (Field::LeaderCommit, self.likeliest.leader_commit),

@@ -27,7 +27,7 @@ impl Picture {
             let why = format!("it has version {found}, but this program reads version {FORMAT}");
             return Err(NoPicture(why));
         }
-        if SERVERS_MAX < picture.servers {
+        if picture.servers > SERVERS_MAX {
             return contradicts("it has too many servers");
         }
         let sizes = picture.groups.iter().map(|group| group.servers);
@@ -57,6 +57,6 @@ impl Picture {
 
 fn is_bounded(now: &Change) -> bool {
     let log_end = now.log.as_ref().map(|(from, terms)| from.saturating_add(terms.len() as u64));
-    let starts = now.log.as_ref().is_none_or(|(from, _)| 0 < *from);
+    let starts = now.log.as_ref().is_none_or(|(from, _)| *from > 0);
     starts && [log_end, now.snapshot].iter().flatten().all(|index| *index <= INDEX_MAX)
 }

@@ -36,7 +36,7 @@ impl Columns {
         let mut picture = Picture { servers: spans.len(), groups: Vec::new(), ..whole.clone() };
         for event in &mut picture.events {
             states[event.lane].then(Change { log: None, ..event.now.clone() });
-            if let Some(span) = spans.get(by_lane[event.lane]).filter(|span| 1 < span.len()) {
+            if let Some(span) = spans.get(by_lane[event.lane]).filter(|span| span.len() > 1) {
                 fold(event, event.lane - span.start, &states[span.clone()]);
             }
             event.lane = by_lane[event.lane];

@@ -23,7 +23,7 @@ impl Picture {
         let states = std::mem::take(&mut self.states);
         let mut recent = RECENT;
         self.keep(recent);
-        while JSON_BYTES_MAX < self.to_json().len() && 1 < recent {
+        while self.to_json().len() > JSON_BYTES_MAX && recent > 1 {
             recent /= 2;
             self.keep(recent);
         }

@@ -16,7 +16,7 @@ impl Picture {
         let end = self.events.last().map_or(0, |event| event.at + NEAR);
         self.states.retain(|update| update.at <= end);
         let trail = self.report.iter().flat_map(|report| &report.trail);
-        let steps = Vec::from_iter(trail.filter_map(|fact| fact.server.zip(fact.at_us)));
+        let steps: Vec<_> = trail.filter_map(|fact| fact.server.zip(fact.at_us)).collect();
         let is_of_trail = |update: &StateUpdate| {
             steps.iter().any(|(lane, at)| *lane == update.lane && at.abs_diff(update.at) <= NEAR)
         };
@@ -127,7 +127,7 @@ mod tests {
             (UpdateKind::Write, count("5")),
             (UpdateKind::Unknown, None),
         ];
-        assert_eq!(Vec::from_iter(kept[..4].iter().map(outline)), expected);
+        assert_eq!(kept[..4].iter().map(outline).collect::<Vec<_>>(), expected);
         assert_eq!(kept.last().map(outline), Some((UpdateKind::Write, count("4999"))));
     }
 }

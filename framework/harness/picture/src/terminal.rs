@@ -93,7 +93,7 @@ fn in_columns(picture: &Picture, view: &View, names: &[String]) -> String {
     for line in &lines {
         // A submission can forge its picture, so the times may be out of order.
         let pause = line.at.saturating_sub(before);
-        if SILENCE < pause {
+        if pause > SILENCE {
             page.rows.push(format!("+ {} ms", pause / 1000));
         }
         page.add(line);

@@ -28,7 +28,7 @@ const END: Duration = Duration::from_secs(90);
 pub fn escalate(cluster: &Cluster) {
     let culprits = cluster.referee().with_findings(|findings| {
         let latent = findings.warnings.iter().filter(|it| it.breach.severity == Severity::Latent);
-        Vec::from_iter(latent.filter_map(|it| it.act.as_ref()?.server()))
+        latent.filter_map(|it| it.act.as_ref()?.server()).collect::<Vec<_>>()
     });
     if culprits.is_empty() || cluster.len() < 3 || clock() != Some(Clock::Virtual) {
         return;
@@ -40,7 +40,7 @@ pub fn escalate(cluster: &Cluster) {
     let seeds = [(); ROUNDS].map(|()| cluster.random(0..u64::MAX));
     for (seed, culprit) in seeds.into_iter().zip(culprits.into_iter().cycle()) {
         // In a cluster of even size, two majorities share two servers.
-        let ring = Vec::from_iter(cluster.all().map(|steps| cluster.after(culprit, steps)));
+        let ring: Vec<_> = cluster.all().map(|steps| cluster.after(culprit, steps)).collect();
         let (shared, rest) = ring.split_at(2 * cluster.quorum().size() - cluster.len());
         let sides = rest.split_at(rest.len() / 2).into();
         if now() < END && cluster.begin_step().is_none() {

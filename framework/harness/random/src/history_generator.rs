@@ -197,7 +197,7 @@ impl Generator {
             self.committed = log[..*commit].to_vec();
         }
         let matching = common_length(log, &self.follower);
-        if sends_snapshot && 0 < *commit {
+        if sends_snapshot && *commit > 0 {
             let recent = commit.saturating_sub(pick(random, &[0, 0, 1, 2, 6]));
             let within = random.random_range(matching..=self.follower.len());
             let last = pick(random, &[recent, recent, matching + 1, within]).clamp(1, *commit);

@@ -215,7 +215,7 @@ impl Between {
     }
 
     fn other_than(&self, id: GroupId, random: &mut Random) -> GroupId {
-        pick(random, &Vec::from_iter(self.ids().into_iter().filter(|other| *other != id)))
+        pick(random, &self.ids().into_iter().filter(|other| *other != id).collect::<Vec<_>>())
     }
 
     fn say(&self, text: impl AsRef<str>) {

@@ -180,7 +180,7 @@ impl FromIterator<Circumstance> for Combination {
 
 impl fmt::Display for Combination {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(&Vec::from_iter(self.circumstances().map(Circumstance::words)).join("; "))
+        f.write_str(&self.circumstances().map(Circumstance::words).collect::<Vec<_>>().join("; "))
     }
 }
 

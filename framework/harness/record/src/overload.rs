@@ -48,7 +48,7 @@ impl Overload {
     pub fn excuses(&self) -> bool {
         match self.missed {
             Some(MissedLimit { limit, lost, own_cpu }) => limit / 3 <= lost && own_cpu < limit / 4,
-            None => SPIKE < self.worst && self.own_cpu < self.elapsed / 4,
+            None => self.worst > SPIKE && self.own_cpu < self.elapsed / 4,
         }
     }
 

@@ -48,7 +48,7 @@ pub fn is_of_battery(file: &str) -> bool {
 }
 
 fn is_in_battery_of(this_file: &str, file: &str) -> bool {
-    let [own, folders] = [this_file, file].map(|it| Vec::from_iter(it.split(['/', '\\'])));
+    let [own, folders] = [this_file, file].map(|it| it.split(['/', '\\']).collect::<Vec<_>>());
     let Some(harness) = (0..own.len()).rfind(|first| begins_in_battery(&own[*first..])) else {
         return false;
     };

@@ -162,7 +162,7 @@ fn harm_comes_before_a_minor_cause() {
     let habit = |test| Failure { minor: minor.clone(), ..failure_in(test, Some("P1"), &["P1"]) };
     let all = [habit("2X::a"), habit("2R::b"), failure_in("2C::c", None, &["C1", "P1"])];
     let found = causes(&all.each_ref(), |_| ());
-    assert_eq!(Vec::from_iter(found.into_iter().map(|it| it.members)), [vec![2], vec![0, 1]]);
+    assert_eq!(found.into_iter().map(|it| it.members).collect::<Vec<_>>(), [vec![2], vec![0, 1]]);
 }
 
 #[test]
@@ -172,7 +172,7 @@ fn safety_outranks_liveness_however_many_tests_hang() {
     for (is_safety, title) in [(true, "5R::unsafe"), (false, "it hangs")] {
         let single = Failure { is_safety, ..failure_in("5R::unsafe", None, &["J7"]) };
         let found = causes(&[&hangs("5C::a"), &hangs("5C::b"), &single], |_| ());
-        assert_eq!(Vec::from_iter(found.iter().map(|it| &it.title)), [title]);
+        assert_eq!(found.iter().map(|it| &it.title).collect::<Vec<_>>(), [title]);
     }
 }
 
@@ -212,7 +212,7 @@ fn each_line_of_a_critical_section_is_quoted_once_and_the_focus_comes_first() {
     let mut failure = Failure { trail: trail.into(), focus, ..Failure::default() };
     failure.quote(|_| Some(source.clone()));
     assert_eq!(
-        Vec::from_iter(failure.code.iter().flat_map(|it| &it.function)),
+        failure.code.iter().flat_map(|it| &it.function).collect::<Vec<_>>(),
         ["write", "read", "write"]
     );
     assert_eq!(failure.to_string().matches("bug()").count(), 1, "{failure}");

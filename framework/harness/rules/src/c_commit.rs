@@ -177,7 +177,7 @@ impl Observations {
         index: u64,
         has_snapshot: bool,
     ) -> Check {
-        if has_snapshot || 1 < self.servers[server].incarnation {
+        if has_snapshot || self.servers[server].incarnation > 1 {
             return Ok(());
         }
         Err(Violation::new(

@@ -195,7 +195,7 @@ impl Observations {
             Breach::COMMIT_WENT_BACK
         } else if last + 1 < index && index == known.saved.snapshot_index + 1 {
             Breach::SNAPSHOT_NOT_DELIVERED
-        } else if 1 < who.incarnation && is_first {
+        } else if who.incarnation > 1 && is_first {
             Breach::OUT_OF_ORDER_AFTER_RESTART
         } else if (1..=last).contains(&index) && known.snapshots_received.contains(&(index - 1)) {
             Breach::APPLIED_SET_BACK

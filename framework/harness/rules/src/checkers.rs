@@ -130,7 +130,7 @@ impl Checkers {
     pub fn frequent_latent(&self) -> Option<Breach> {
         const REPEATS_MIN: u32 = 10;
         let (breach, count) = self.shared.cluster.lock().repeats?;
-        (REPEATS_MIN <= count).then_some(breach)
+        (count >= REPEATS_MIN).then_some(breach)
     }
 
     /// Ends the checks when the test is over.

@@ -34,7 +34,7 @@ impl Observations {
         if let Some(fact) = self.votes_asked_in_turn(ELECTIONS - 1) {
             return Some((Breach::VOTES_ASKED_IN_TURN, fact));
         }
-        if elections.iter().all(|(_, election)| 1 < election.losers().len()) {
+        if elections.iter().all(|(_, election)| election.losers().len() > 1) {
             let fact = format!(
                 "{} started an election in term {last}, and the two elections before had several \
                  candidates too",

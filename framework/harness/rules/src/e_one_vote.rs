@@ -53,7 +53,7 @@ impl Observations {
                 if candidate == server { first } else { vote },
             );
             (Breach::STRAY_VOTE_REQUEST, "")
-        } else if has_forgotten_term && 0 < saves {
+        } else if has_forgotten_term && saves > 0 {
             let why = "; so it seems to have forgotten the term too, although it does save";
             (Breach::STATE_FORGOTTEN, why)
         } else if has_crashed {

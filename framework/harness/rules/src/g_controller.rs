@@ -106,7 +106,7 @@ impl Change {
 impl fmt::Display for Change {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Self::Join(groups) => write!(f, "join {:?}", Vec::from_iter(groups.keys())),
+            Self::Join(groups) => write!(f, "join {:?}", groups.keys().collect::<Vec<_>>()),
             Self::Leave(groups) => write!(f, "leave {groups:?}"),
             Self::Move { shard, group } => write!(f, "move shard {shard} to {group}"),
         }
@@ -182,7 +182,7 @@ fn fewest_moves(before: &Config, groups: &Groups) -> usize {
 /// Describes a configuration for a failure message, without the names of its servers.
 pub(crate) fn describe_config(config: &Config) -> String {
     let Config { number, shards, .. } = config;
-    let groups = Vec::from_iter(config.groups.keys());
+    let groups: Vec<_> = config.groups.keys().collect();
     format!("configuration {number}: owners {shards:?}, groups {groups:?}")
 }
 

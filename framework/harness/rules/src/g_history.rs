@@ -258,7 +258,7 @@ mod tests {
     /// Group 1 owns all shards, except those that group 2 owns. Before number 1 there is no group.
     fn config(number: u64, second_shards: &[usize]) -> Config {
         let mut config = Config { number, ..Config::default() };
-        if 0 < number {
+        if number > 0 {
             config.groups = [(1, Vec::new()), (2, Vec::new())].into();
             config.shards =
                 std::array::from_fn(|shard| 1 + u64::from(second_shards.contains(&shard)));

@@ -234,7 +234,7 @@ impl VoterHistory {
     pub fn lines(&self) -> Vec<String> {
         let mut lines = vec![format!("{} at the start", in_words(&self.initial_voters))];
         let left_out = self.steps.len().saturating_sub(LINES_MAX);
-        if 0 < left_out {
+        if left_out > 0 {
             lines.push(format!("({left_out} more)"));
         }
         lines.extend(self.steps[left_out..].iter().map(

@@ -213,7 +213,7 @@ pub fn wrong_write<'a>(read: &'a str, expected: &'a str) -> &'a str {
     let differs = |text: &&str| {
         let times = read.matches(text).count();
         let wanted = expected.matches(text).count();
-        times < wanted || 1 < times && wanted < times
+        times < wanted || times > 1 && wanted < times
     };
     markers(expected).chain(markers(read)).find(differs).unwrap_or(expected)
 }
@@ -224,7 +224,7 @@ pub fn excerpt(value: &str, at: usize) -> String {
     let from = at.saturating_sub(AROUND);
     let to = at.saturating_add(AROUND).min(value.len());
     let shown = String::from_utf8_lossy(&value.as_bytes()[from.min(to)..to]);
-    let before = if 0 < from { "..." } else { "" };
+    let before = if from > 0 { "..." } else { "" };
     let after = if to < value.len() { "..." } else { "" };
     format!("`{before}{shown}{after}` ({} bytes)", value.len())
 }

@@ -151,10 +151,10 @@ impl Observations {
     /// the server has lost the term of the entry or of its snapshot.
     #[inline]
     pub(crate) fn check_term_known(&self, server: usize, sent: EntryId) -> Check {
-        if 0 < sent.term || sent.index == 0 {
+        if sent.term > 0 || sent.index == 0 {
             return Ok(());
         }
-        let has_snapshot = 0 < self.servers[server].saved.snapshot_bytes;
+        let has_snapshot = self.servers[server].saved.snapshot_bytes > 0;
         let Some(known) = self.committed.entry_at(sent.index) else {
             return self.check_not_appended_before_terms(server, sent.index, has_snapshot);
         };

@@ -128,7 +128,7 @@ impl Observations {
         let last = call.confirmed_entry().unwrap_or_default();
         // A server that does save, but not for entries that replace old ones, has probably kept the
         // old entries.
-        let old = if 0 < saves { self.entries.other_than(last, server) } else { None };
+        let old = if saves > 0 { self.entries.other_than(last, server) } else { None };
         let breach = if old.is_some() { Breach::CONFLICT_KEPT } else { Breach::UNSAVED_ENTRIES };
         let old = old.map_or(String::new(), |old| {
             format!("\nserver {server} had received {old} before, which conflicts")

@@ -134,7 +134,7 @@ impl Standstill<'_> {
     fn silent_since_restart(&self, among: &[usize]) -> Option<(Breach, String)> {
         let first_snapshot = |server: usize| self.known.servers[server].first_snapshot;
         let is_silent =
-            |server: &usize| self.silent.contains(server) && 0 < first_snapshot(*server);
+            |server: &usize| self.silent.contains(server) && first_snapshot(*server) > 0;
         let server = among.iter().copied().find(is_silent)?;
         let fact = format!(
             "server {server} has applied nothing since its restart with a snapshot up to index {}",
@@ -177,12 +177,12 @@ impl Standstill<'_> {
     fn refusing(&self) -> Option<(Breach, String)> {
         /// After this many refusals, a leader should have found the index at which the logs differ.
         const TIMES: u32 = 8;
-        let refuses = |server: &usize| TIMES <= self.known.known_state(*server).refusals.count;
+        let refuses = |server: &usize| self.known.known_state(*server).refusals.count >= TIMES;
         let server = self.connected.iter().copied().find(refuses)?;
         let KnownState { refusals, snapshot, .. } = self.known.known_state(server);
         let Refusals { after, count } = refusals;
         let leader_snapshot = self.known.snapshot_of_leader();
-        let (breach, why) = if 0 < snapshot && after <= snapshot {
+        let (breach, why) = if snapshot > 0 && after <= snapshot {
             (Breach::REFUSED_BEHIND_SNAPSHOT, ", which its own snapshot covers")
         } else if leader_snapshot.is_some_and(|(_, covered)| after <= covered) {
             (Breach::SNAPSHOT_WITHHELD, ", which the leader's snapshot covers")

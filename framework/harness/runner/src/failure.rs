@@ -220,7 +220,7 @@ fn kind_of_runtime(failure: &RunError) -> lab_record::FailureKind {
 
 fn circumstance_count(findings: &Findings) -> usize {
     let has_faults = !findings.steps.taken.is_empty();
-    let is_unusual = findings.dimensions.used.iter().any(|(_, level)| 0 < *level);
+    let is_unusual = findings.dimensions.used.iter().any(|(_, level)| *level > 0);
     let kinds = [findings.has_restarts(), findings.has_snapshots, has_faults, is_unusual];
     kinds.into_iter().filter(|is_there| *is_there).count()
 }

@@ -28,7 +28,7 @@ pub(crate) fn from_runtime(finding: &RuntimeWarning) -> Note {
     let label = rule.map(|rule| format!("rule {rule}: ")).unwrap_or_default();
     let machine =
         machine.as_ref().map_or(String::new(), |machine| format!(" of machine '{machine}'"));
-    let times = if 1 < *count { format!(", {count} times") } else { String::new() };
+    let times = if *count > 1 { format!(", {count} times") } else { String::new() };
     let occasion = format!("thread '{thread}'{machine}, at {}{times}", lab_record::seconds(*at));
     Note::Runtime { words: format!("{label}{kind}"), occasion, rule: rule.map(str::to_owned) }
 }

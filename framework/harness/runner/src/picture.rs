@@ -37,7 +37,7 @@ pub(crate) fn write(runner: &Runner<'_>, failed: &TestRun, steps_max: u64) -> St
     let mut which_seed = String::new();
     let count = |picture: &Picture| picture.events.len() + picture.left_out;
     // The failure of a randomized test is shrunk already.
-    if READABLE < count(&picture)
+    if count(&picture) > READABLE
         && !runner.test.is_random()
         && let Some(run) = find_shorter(runner, failed)
         && let Some(shorter) = record(runner, &run)
@@ -117,7 +117,7 @@ fn find_shorter(runner: &Runner<'_>, failed: &TestRun) -> Option<TestRun> {
     let mut longest = Duration::ZERO;
     let mut best: Option<TestRun> = None;
     for seed in (1..=SEEDS_MAX).map(|number| failed.trial.seed.wrapping_add(number)) {
-        if CPU_MAX < spent(began) + longest {
+        if spent(began) + longest > CPU_MAX {
             break;
         }
         let before = cpu_time();

@@ -63,7 +63,7 @@ impl Runner<'_> {
                 "a first try got stuck or reached a limit; is your `Debug` slow or endless?",
             ));
         }
-        if STEPS_WITH_STATE_MAX < run.steps {
+        if run.steps > STEPS_WITH_STATE_MAX {
             return without_state(Some("the run has too many steps"));
         }
         self.replay_with_state(run, purpose).unwrap_or_else(|| {

@@ -30,7 +30,7 @@ impl Runner<'_> {
         // second pass removes only the fault, and keeps the wait.
         for omission in [Omission::Whole, Omission::Fault] {
             let mut chunk = taken(&search.best).len().div_ceil(2);
-            while 0 < chunk {
+            while chunk > 0 {
                 search.omit_chunks(chunk, omission);
                 chunk /= 2;
             }
@@ -53,7 +53,7 @@ struct Search<'a> {
 
 impl Search<'_> {
     fn is_over(&self) -> bool {
-        TRIALS_MAX <= self.trial_count || STEPS_MAX <= self.step_count
+        self.trial_count >= TRIALS_MAX || self.step_count >= STEPS_MAX
     }
 
     fn run(&mut self, trial: Trial) -> TestRun {
@@ -65,7 +65,7 @@ impl Search<'_> {
 
     /// The parameters of the best trial that are not ordinary, each with its level.
     fn unusual(&self) -> Vec<(&'static str, usize)> {
-        self.best.levels().into_iter().filter(|(_, level)| 0 < *level).collect()
+        self.best.levels().into_iter().filter(|(_, level)| *level > 0).collect()
     }
 
     fn run_with_level(&mut self, name: &'static str, level: usize) -> TestRun {

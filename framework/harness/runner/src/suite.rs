@@ -30,7 +30,7 @@ pub(crate) fn run_all(
     let libtest = Arguments { filter: None, exact: true, skip, ..args.libtest.clone() };
 
     // One bug often fails many tests. The summary then prints its whole text only once, at the end.
-    let has_summary = args.is_pretty() && 1 < selected.len();
+    let has_summary = args.is_pretty() && selected.len() > 1;
     let results: Arc<Mutex<BTreeMap<&str, TestResult>>> = Arc::default();
     let trial = |&test: &Test| {
         let results = results.clone();

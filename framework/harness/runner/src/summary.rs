@@ -19,7 +19,7 @@ pub(crate) fn summary(results: &[(&Test, &TestResult)], battery: Battery<'_>) ->
     let mut text = String::new();
     for (number, Cause { title, members, example, consequences }) in (1..).zip(&causes) {
         let heading = format!("cause {number} of {}: {title}", causes.len());
-        let members = Vec::from_iter(members.iter().map(|place| failures[*place]));
+        let members: Vec<_> = members.iter().map(|place| failures[*place]).collect();
         let costs = format!("costs   {}\n", penalty(&members, battery));
         let also = |it: &Consequence| {
             format!(
@@ -37,10 +37,10 @@ pub(crate) fn summary(results: &[(&Test, &TestResult)], battery: Battery<'_>) ->
 /// such place.
 pub(crate) fn missing_code(results: &[(&Test, &TestResult)]) -> String {
     let failures = results.iter().filter_map(|(_, it)| it.finding.failure.as_ref());
-    let unwritten = Vec::from_iter(failures.filter(|it| it.is_unwritten()));
+    let unwritten: Vec<_> = failures.filter(|it| it.is_unwritten()).collect();
     let mut text = String::new();
     // A single test has already printed its whole failure, so it needs no count.
-    if !unwritten.is_empty() && 1 < results.len() {
+    if !unwritten.is_empty() && results.len() > 1 {
         let count = counted(unwritten.len(), "test reaches", "tests reach");
         text += &format!("missing {count} code that is not written yet\n");
     }
@@ -51,7 +51,7 @@ pub(crate) fn missing_code(results: &[(&Test, &TestResult)]) -> String {
 }
 
 fn penalty(failures: &[&Failure], battery: Battery<'_>) -> String {
-    let tests = Vec::from_iter(failures.iter().map(|it| &*it.test)).join(", ");
+    let tests = failures.iter().map(|it| &*it.test).collect::<Vec<_>>().join(", ");
     if failures.iter().all(|it| (battery.points)(&it.test).is_none()) {
         return tests;
     }
@@ -60,7 +60,7 @@ fn penalty(failures: &[&Failure], battery: Battery<'_>) -> String {
         let failures = failures.iter().filter(|it| it.minor.is_some() == is_minor);
         failures.filter_map(|it| (battery.points)(&it.test)).sum()
     };
-    let minor = Vec::from_iter(failures.iter().filter_map(|it| it.minor.as_ref()));
+    let minor: Vec<_> = failures.iter().filter_map(|it| it.minor.as_ref()).collect();
     let cap = shared_caps(&minor).len() as f64 * f64::from(DEFAULT_MINOR_CAP);
     let why = if cap < sum(true) { " with the default cap" } else { "" };
     let points = counted(sum(false) + sum(true).min(cap), "point", "points");
@@ -74,7 +74,8 @@ mod tests {
     use super::*;
 
     fn penalty_of(tests: &[&str]) -> String {
-        let failures = Vec::from_iter(tests.iter().map(|it| Failure::new(*it, Outcome::Fail, "")));
+        let failures: Vec<_> =
+            tests.iter().map(|it| Failure::new(*it, Outcome::Fail, "")).collect();
         let points = |test: &str| test.starts_with("2A").then_some(5.0);
         penalty(&Vec::from_iter(&failures), Battery { tests: &[], points })
     }

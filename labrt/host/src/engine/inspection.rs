@@ -137,7 +137,7 @@ impl Engine {
                 return None;
             }
             // After the owner was dropped, another lock may have the same address.
-            s.shown_states.get(&lock.address()).filter(|it| 0 < it.owner.strong_count()).cloned()
+            s.shown_states.get(&lock.address()).filter(|it| it.owner.strong_count() > 0).cloned()
         })
     }
 }

@@ -69,7 +69,7 @@ impl StackSource {
             return Ok(idle.swap_remove(place));
         }
         drop(idle);
-        let (mapping, free) = match self.latest.take().filter(|(_, free)| 0 < *free) {
+        let (mapping, free) = match self.latest.take().filter(|(_, free)| *free > 0) {
             Some(latest) => latest,
             None => (Arc::new(Mapping::new(bytes * STACKS_A_MAPPING)?), STACKS_A_MAPPING),
         };

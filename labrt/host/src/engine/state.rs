@@ -78,7 +78,7 @@ pub(crate) struct State {
     /// other task gets a turn.
     pub(crate) undisturbed: bool,
     /// The run is over; the tasks that still run are only being unwound. Invariant: once set, it
-    /// stays set, and `failure` no longer changes.
+    /// stays set, and no other failure replaces the first.
     pub(crate) ending: bool,
     /// Whether the loop is dropping the closure of a thread that was killed before it began.
     pub(crate) burying: bool,

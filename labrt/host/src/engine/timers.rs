@@ -97,7 +97,7 @@ impl Timers {
             | Effect::CheckNotification(waiter) => still_waits(waiter),
             Effect::Action(_) => true,
         };
-        if STALE_MIN < self.stale && self.pending.len() < 2 * self.stale {
+        if self.stale > STALE_MIN && self.pending.len() < 2 * self.stale {
             self.pending.retain(|timer| matters(&timer.effect));
             self.stale = 0;
         }

@@ -52,7 +52,7 @@ pub(super) fn submit(stack_bytes: usize, job: Job) -> io::Result<()> {
         let builder = std::thread::Builder::new().name(WORKER_NAME.into()).stack_size(stack_bytes);
         match builder.spawn(move || work(&worker)) {
             Ok(_) => return Ok(()),
-            Err(refusal) if REFUSED_MAX < begin.elapsed() => return Err(refusal),
+            Err(refusal) if begin.elapsed() > REFUSED_MAX => return Err(refusal),
             Err(_) => std::thread::sleep(REFUSED_PAUSE),
         }
     }

@@ -124,7 +124,7 @@ impl RealRun {
 
         let deadline = Instant::now() + LEFTOVER_GRACE;
         let mut progress = self.progress.lock();
-        while 0 < progress.live && !self.changed.wait_until(&mut progress, deadline).timed_out() {}
+        while progress.live > 0 && !self.changed.wait_until(&mut progress, deadline).timed_out() {}
     }
 
     /// Ends the run with `failure`, if this is the first failure and main has not returned. Never

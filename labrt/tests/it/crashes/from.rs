@@ -42,7 +42,7 @@ fn an_event() {
             tells.store(1 + u32::from(theirs.is_crashed()), SeqCst);
         });
         assert!(thread.join().is_err(), "it was killed");
-        eventually("the event is over", || 0 < seen.load(SeqCst));
+        eventually("the event is over", || seen.load(SeqCst) > 0);
         assert_eq!(seen.load(SeqCst), 2, "the machine has crashed when `crash` returns");
     });
 }

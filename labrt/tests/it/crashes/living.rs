@@ -195,7 +195,7 @@ fn room_that_a_killed_sender_does_not_use_goes_to_a_living_one() {
             thread::sleep(MILLI);
         }
         living.join().expect("the living thread can send everything");
-        let from_living: Vec<u32> = received.into_iter().filter(|value| 10 <= *value).collect();
+        let from_living: Vec<u32> = received.into_iter().filter(|value| *value >= 10).collect();
         assert_eq!(from_living, [10, 11, 12], "in order");
         let _ = dead.join();
     });

@@ -209,7 +209,7 @@ fn at_every_scheduling_point() {
     for (seed, policy) in (0..12).flat_map(|seed| [(seed, policies[seed as usize % 3])]) {
         let config = RunConfig { policy, ..RunConfig::virtual_time(seed) };
         let (steps, _) = crash_at(&config, None);
-        assert!(60 < steps, "{policy:?}: the program has only {steps} steps");
+        assert!(steps > 60, "{policy:?}: the program has only {steps} steps");
         for step in 1..=steps {
             let (_, report) = crash_at(&config, Some(step));
             assert_eq!(report.leaked, 0, "{policy:?}, step {step}: every thread could be ended");

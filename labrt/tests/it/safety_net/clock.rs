@@ -26,7 +26,7 @@ fn the_labs_own_clock_and_sleep_cause_no_warning() {
         begin.elapsed()
     });
     assert_eq!(outcome.warnings, [], "the program called no clock of std");
-    assert!(Duration::from_secs(40) <= outcome.unwrap(), "the sleep takes its full time");
+    assert!(outcome.unwrap() >= Duration::from_secs(40), "the sleep takes its full time");
 }
 
 #[test]
@@ -116,7 +116,7 @@ fn outside_a_run_std_has_the_wall_clock() {
     let begin = Instant::now();
     std::thread::sleep(Duration::from_millis(20));
     let elapsed = begin.elapsed();
-    assert!(Duration::from_millis(20) <= elapsed, "std sleeps: {elapsed:?}");
+    assert!(elapsed >= Duration::from_millis(20), "std sleeps: {elapsed:?}");
     let day = SystemTime::now().duration_since(SystemTime::UNIX_EPOCH);
-    assert!(day.is_ok_and(|day| 1_750_000_000 < day.as_secs()), "the date is today's");
+    assert!(day.is_ok_and(|day| day.as_secs() > 1_750_000_000), "the date is today's");
 }

@@ -231,7 +231,7 @@ both_clocks! {
         for (sender, receiver) in each_kind() {
             let begin = Instant::now();
             assert_eq!(receiver.recv_timeout(SHORT), Err(RecvTimeoutError::Timeout), "nobody sends");
-            assert!(SHORT <= begin.elapsed(), "the receive ended too early");
+            assert!(begin.elapsed() >= SHORT, "the receive ended too early");
             let deadline = Instant::now() + SHORT;
             assert_eq!(receiver.recv_deadline(deadline), Err(RecvTimeoutError::Timeout), "nobody sends");
             assert!(deadline <= Instant::now(), "the receive ended too early");
@@ -270,7 +270,7 @@ both_clocks! {
             }
             let begin = Instant::now();
             assert_eq!(sender.send_timeout(5, SHORT), Err(SendTimeoutError::Timeout(5)), "nobody receives");
-            assert!(SHORT <= begin.elapsed(), "the send ended too early");
+            assert!(begin.elapsed() >= SHORT, "the send ended too early");
             assert_eq!(sender.send_timeout(6, Duration::ZERO), Err(SendTimeoutError::Timeout(6)), "at once");
             assert_eq!(receiver.try_iter().filter(|value| *value != 0).count(), 0, "it is not in the channel");
             drop(receiver);

@@ -123,7 +123,7 @@ both_clocks! {
         let mut guard = lock.lock();
         let begin = Instant::now();
         assert!(condition.wait_for(&mut guard, SHORT).timed_out(), "nobody notifies");
-        assert!(SHORT <= begin.elapsed(), "the wait ended too early");
+        assert!(begin.elapsed() >= SHORT, "the wait ended too early");
         let deadline = Instant::now() + SHORT;
         assert!(condition.wait_until(&mut guard, deadline).timed_out(), "nobody notifies");
         assert!(deadline <= Instant::now(), "the wait ended too early");
@@ -211,7 +211,7 @@ both_clocks! {
         let mut guard = lock.lock();
         let result = condition.wait_while_for(&mut guard, |value| *value == 0, SHORT);
         assert!(result.timed_out(), "nobody changed the value");
-        assert!(SHORT <= begin.elapsed(), "the wait ended too early");
+        assert!(begin.elapsed() >= SHORT, "the wait ended too early");
     }
 
     fn wait_while_for_that_is_notified_has_not_timed_out() {
@@ -269,7 +269,7 @@ both_clocks! {
         let (lock, filled, emptied) = &*shared;
         for value in 0..20 {
             let mut guard = lock.lock();
-            while 2 <= guard.values.len() {
+            while guard.values.len() >= 2 {
                 emptied.wait(&mut guard);
             }
             guard.values.push(value);

@@ -115,7 +115,7 @@ both_clocks! {
         select.recv(&receiver);
         let begin = Instant::now();
         assert!(select.ready_timeout(SHORT).is_err(), "nobody sends");
-        assert!(SHORT <= begin.elapsed(), "the wait ended too early");
+        assert!(begin.elapsed() >= SHORT, "the wait ended too early");
         assert!(select.ready_timeout(Duration::ZERO).is_err(), "at once");
     }
 

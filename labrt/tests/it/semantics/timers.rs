@@ -28,7 +28,7 @@ both_clocks! {
         let begin = Instant::now();
         thread::sleep(SHORT);
         let first = begin.elapsed();
-        assert!(SHORT <= first, "the sleep ended too early, after {first:?}");
+        assert!(first >= SHORT, "the sleep ended too early, after {first:?}");
         thread::sleep(SHORT);
         assert!(SHORT * 2 <= begin.elapsed(), "the second sleep ended too early");
     }
@@ -118,6 +118,6 @@ both_clocks! {
         thread::sleep(SHORT);
         let elapsed = begin.elapsed();
         let elapsed_of_host = labrt_host::now() - begin_of_host;
-        assert!(SHORT <= elapsed && SHORT <= elapsed_of_host, "{elapsed:?} and {elapsed_of_host:?}");
+        assert!(elapsed >= SHORT && elapsed_of_host >= SHORT, "{elapsed:?} and {elapsed_of_host:?}");
     }
 }

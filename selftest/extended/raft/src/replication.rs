@@ -199,7 +199,7 @@ impl RaftState {
     /// Whether the leader has a message for a peer before the next heartbeat.
     pub(crate) fn has_news_for(&self, peer: usize) -> bool {
         self.needs_snapshot(peer)
-            || 0 < self.sendable_count(peer)
+            || self.sendable_count(peer) > 0
             || self.is_ready_to_take_over(peer)
     }
 

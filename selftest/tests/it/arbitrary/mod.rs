@@ -44,7 +44,7 @@ fn assert_no_panic(parts: &[&str], submission: Submission, usual_seeds: u64) {
         }
     }
     assert!(panics.is_empty(), "{} runs panicked:\n{}", panics.len(), panics.join("\n"));
-    assert!(10 <= failure_count, "the arbitrary values reach the checks: {failure_count} failures");
+    assert!(failure_count >= 10, "the arbitrary values reach the checks: {failure_count} failures");
 }
 
 #[test]

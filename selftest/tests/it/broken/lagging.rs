@@ -24,7 +24,7 @@ impl<const SINCE: u64, const IS_STUCK: bool> RaftRpc for Follower<SINCE, IS_STUC
     }
 
     fn append_entries(&self, mut args: AppendEntriesArgs) -> AppendEntriesReply {
-        if SINCE <= args.term && (IS_STUCK || args.entries.is_empty()) {
+        if args.term >= SINCE && (IS_STUCK || args.entries.is_empty()) {
             args.leader_commit = 0;
         }
         self.0.append_entries(&args).expect("the reference answers")

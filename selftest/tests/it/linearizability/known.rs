@@ -57,7 +57,7 @@ fn jepsen(log: &'static str) -> Conclusion {
         }
     };
     let history = history(lines, input, |text| if text == "nil" { "" } else { text });
-    assert!(50 < history.len(), "the log was read: {} operations", history.len());
+    assert!(history.len() > 50, "the log was read: {} operations", history.len());
     check(&history, Budget::default()).0
 }
 
@@ -85,7 +85,7 @@ fn kv(log: &'static str) -> Conclusion {
         }
     };
     let history = history(lines, input, value);
-    assert!(30 < history.len(), "the log was read: {} operations", history.len());
+    assert!(history.len() > 30, "the log was read: {} operations", history.len());
     check(&history, Budget::default()).0
 }
 

@@ -22,7 +22,7 @@ fn runner() -> TestRunner {
 /// Times that often touch or overlap. One operation in six never returns.
 fn times() -> impl Strategy<Value = (Duration, Option<Duration>)> {
     (0..12_u64, 0..6_u64, 0..6_u8).prop_map(|(call, length, ends)| {
-        let returned = (0 < ends).then(|| Duration::from_millis(call + length));
+        let returned = (ends > 0).then(|| Duration::from_millis(call + length));
         (Duration::from_millis(call), returned)
     })
 }

@@ -31,7 +31,7 @@ fn the_commands_for_a_checkout_work() {
 
 fn follow_the_readme(act: &Act, course: &Shell) {
     // CI runs the whole command, which also tests the framework.
-    let all = Vec::from_iter(TESTS.iter().map(|test| test.name));
+    let all: Vec<_> = TESTS.iter().map(|test| test.name).collect();
     let test = act.quote(README, "cargo test").and("--test battery");
     course
         .run(&*test)

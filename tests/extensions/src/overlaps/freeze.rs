@@ -52,7 +52,7 @@ impl Freeze {
         self.describe(cluster, window);
         let leader = self.leader;
         let hops = self.hops.clone();
-        let reply_counts = Vec::from_iter(cluster.all().map(|_| AtomicUsize::new(0)));
+        let reply_counts: Vec<_> = cluster.all().map(|_| AtomicUsize::new(0)).collect();
         hold_next(cluster, window.as_millis() as u64, move |it| {
             let peer = match (it.caller(), it.called()) {
                 (Some(one), Some(peer)) | (Some(peer), Some(one)) if one == leader => peer,
@@ -68,7 +68,7 @@ impl Freeze {
     }
 
     fn describe(&self, cluster: &Cluster, window: Duration) {
-        for &hops in BTreeSet::from_iter(self.hops.iter().flatten()) {
+        for &hops in self.hops.iter().flatten().collect::<BTreeSet<_>>() {
             let leader = self.leader;
             let peers = servers(&self.servers_with(Some(hops)));
             let from = match hops {

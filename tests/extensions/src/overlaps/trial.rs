@@ -32,7 +32,7 @@ pub(crate) fn is_drawn(odds: f64) -> bool {
 /// must reach their next snapshot quickly.
 pub(crate) fn limit_parameters(lab: &Lab) {
     lab.draw_up_to(&ROUND_TRIP, 2);
-    if 0 < lab.draw(&FREQUENT_SNAPSHOTS) {
+    if lab.draw(&FREQUENT_SNAPSHOTS) > 0 {
         lab.draw_up_to(&SNAPSHOT_LAG, 2);
     }
 }
@@ -94,7 +94,7 @@ fn for_each_round(cluster: &Cluster, seeds: &mut Random, mut run: impl FnMut(&mu
 /// for two disjoint quorums.
 fn draw_voters(cluster: &Cluster, random: &mut Random) -> ServerSet {
     let count = pick(random, &[1, 2, 2, 3, 3, 4, 4, 4, 4, 5]).min(cluster.len());
-    let mut order = Vec::from_iter(cluster.everyone().sample(random, cluster.len()).copied());
+    let mut order: Vec<_> = cluster.everyone().sample(random, cluster.len()).copied().collect();
     // Prefer the leader and the current voters: each server that joins or leaves costs time, and
     // removing the leader costs an election.
     let voters = members(&cluster.voters());

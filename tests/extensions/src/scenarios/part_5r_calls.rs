@@ -94,7 +94,7 @@ pub(super) fn start_transfers(cluster: &Cluster, mut random: Random) -> Repeatin
 fn own_phase(world: &RaftSubject, random: &mut Random) {
     let cluster = world.cluster();
     match random.random_range(0..8) {
-        0..4 if 3 <= cluster.len() => {
+        0..4 if cluster.len() >= 3 => {
             let transfer = Way::Transfer(millis_up_to(random, 4000));
             let way = pick(
                 random,
@@ -102,7 +102,7 @@ fn own_phase(world: &RaftSubject, random: &mut Random) {
             );
             depose_reader(cluster, way, world.patience(), random);
         }
-        4 if 3 <= cluster.len() => outdate_transfer(cluster, world.patience()),
+        4 if cluster.len() >= 3 => outdate_transfer(cluster, world.patience()),
         5 | 6 => {
             cluster.describe_phase("for a while, round trips take up to 50 ms");
             for one in cluster.all() {

@@ -107,7 +107,7 @@ fn run_phase(world: &mut RaftSubject, settled: &Settled, random: &mut Random) {
         _ if cluster.begin_step().is_some() => {}
         6 => lose_minority(world, settled, random),
         7 | 8 => isolate_leader(cluster, settled, random),
-        9 if 4 <= cluster.len() => {
+        9 if cluster.len() >= 4 => {
             let settled = &settle_target(cluster, &subset(cluster.len(), 4, random), limit);
             if random.random_bool(0.5) {
                 undo_step(cluster, settled, limit);

@@ -141,7 +141,7 @@ fn leave_leader_a_majority(world: &RaftSubject, random: &mut Random) {
     drop((lost, commands));
     heal(cluster);
     tenure.check_lasts(cluster, SECOND / 2);
-    if 5 <= cluster.len() && random.random_bool(0.25) {
+    if cluster.len() >= 5 && random.random_bool(0.25) {
         Tenure::settle(cluster, world.patience()).check_outlasts_minorities(cluster);
     }
 }

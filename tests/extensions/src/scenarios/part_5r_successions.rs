@@ -54,7 +54,7 @@ fn draw_side(
     random: &mut Random,
 ) -> Vec<usize> {
     let half = voters.len() / 2;
-    let mut side = Vec::from_iter(voters.iter().copied());
+    let mut side: Vec<_> = voters.iter().copied().collect();
     side.shuffle(random);
     side.sort_by_key(|server| *server != leader);
     side.truncate(if random.random_bool(0.7) { half } else { random.random_range(0..=half) });
@@ -84,7 +84,7 @@ fn work_on_both_sides(cluster: &Cluster, side: &[usize], time: Duration, random:
 /// leader's volatile state.
 fn end_leaderships(cluster: &Cluster, random: &mut Random) {
     let leaders =
-        || Vec::from_iter(cluster.all().filter(|it| Tenure::observe(cluster, *it).is_some()));
+        || cluster.all().filter(|it| Tenure::observe(cluster, *it).is_some()).collect::<Vec<_>>();
     if random.random_bool(0.5) {
         cluster.describe_phase("no link works");
         for from in cluster.all() {

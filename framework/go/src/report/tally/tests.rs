@@ -95,7 +95,7 @@ fn scrambled_sentences_change_no_exit_code_and_no_cause() {
         assert_eq!(decisions(run), decisions(other));
         exit_codes.insert(decisions(run).0);
     }
-    assert!(exit_codes.contains(&PASSED) && 1 < exit_codes.len(), "all are alike: {exit_codes:?}");
+    assert!(exit_codes.contains(&PASSED) && exit_codes.len() > 1, "all are alike: {exit_codes:?}");
 }
 
 #[test]

@@ -46,7 +46,7 @@ impl Attempts {
             operation.asked.entry(message.called().to_owned()).or_default().request_count += 1;
         } else if let Some(exchange) = operation.asked.get_mut(message.called()) {
             exchange.replies_differ |=
-                0 < exchange.reply_count && exchange.last_reply != message.bytes();
+                exchange.reply_count > 0 && exchange.last_reply != message.bytes();
             exchange.reply_count += 1;
             message.bytes().clone_into(&mut exchange.last_reply);
         }

@@ -63,7 +63,7 @@ impl Drawn {
     /// The parameters that are not ordinary.
     pub fn unusual(&self) -> Vec<Parameter> {
         let mut parameters = self.fixed.clone();
-        for (dimension, level) in self.used.iter().filter(|(_, level)| 0 < *level) {
+        for (dimension, level) in self.used.iter().filter(|(_, level)| *level > 0) {
             parameters.push(Parameter {
                 name: dimension.name.to_owned(),
                 value: self.value(dimension, *level),
@@ -76,7 +76,7 @@ impl Drawn {
     /// One line for each parameter that is not ordinary, and one for its threshold.
     pub fn describe(&self) -> Vec<String> {
         let mut lines = Vec::new();
-        for (dimension, level) in self.used.iter().filter(|(_, level)| 0 < *level) {
+        for (dimension, level) in self.used.iter().filter(|(_, level)| *level > 0) {
             let drawn = dimension.describe_level(*level);
             let ordinary = dimension.describe_level(0);
             let choice = self.choices.get(dimension.name).copied().unwrap_or_default();

@@ -70,13 +70,13 @@ impl<K: GroupKind> Group<K> {
         let size = self.quorum().size();
         for turn in 0..=count {
             let heir = turn * (size - 1) % count;
-            let mut majority = Vec::from_iter((heir..heir + size).map(|server| server % count));
+            let mut majority: Vec<_> = (heir..heir + size).map(|server| server % count).collect();
             majority.sort_unstable();
             let mut minority = self.everyone();
             minority.retain(|server| !majority.contains(server));
             let phase = format!("only {} are connected", servers(&majority));
             self.describe_phase(&self.with_label(&phase));
-            self.divide(&Vec::from_iter(minority.chunks(1).chain([&majority[..]])));
+            self.divide(&minority.chunks(1).chain([&majority[..]]).collect::<Vec<_>>());
             if turn > 0 {
                 self.check_heir_wins(heir, &majority);
             }

@@ -249,7 +249,7 @@ impl<K: GroupKind> Group<K> {
     /// Fails the test if `server` has returned an impossibly high term. Scenarios do arithmetic on
     /// these terms.
     pub(crate) fn check_term_possible(&self, server: usize, term: u64) {
-        if TERM_LIMIT <= term {
+        if term >= TERM_LIMIT {
             let expected = format!("a term of server {server} that its elections can have reached");
             let seen = format!("it told the test term {term}");
             self.fail_by(Act::Now(server), Breach::IMPOSSIBLE_TERM, expected, seen);

@@ -37,7 +37,7 @@ impl<K: GroupKind> Group<K> {
             slot.incarnations += 1;
             (slot.saved.hand_over(), slot.incarnations)
         };
-        if 1 < incarnation && !self.allows_restarts() {
+        if incarnation > 1 && !self.allows_restarts() {
             self.not_reached("servers that save their state, because the test restarts one");
         }
         self.update(server, |status| {
@@ -115,6 +115,6 @@ impl<K: GroupKind> Group<K> {
 
     /// Whether `server` has started more than once.
     pub(crate) fn has_restarted(&self, server: usize) -> bool {
-        1 < self.shared.slots.lock()[server].incarnations
+        self.shared.slots.lock()[server].incarnations > 1
     }
 }

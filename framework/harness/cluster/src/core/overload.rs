@@ -63,7 +63,7 @@ impl OverloadMeter {
     /// The run itself can cause this, if it keeps all cores busy. So [`Overload::excuses`] does not
     /// excuse a run that has used much CPU time.
     pub(crate) fn waited(&mut self, from: Duration, to: Duration) {
-        if !self.checks.is_empty() && ON_TIME < to.saturating_sub(from) {
+        if !self.checks.is_empty() && to.saturating_sub(from) > ON_TIME {
             self.taken.push(from..to);
         }
     }
@@ -106,8 +106,8 @@ impl OverloadMeter {
         let own = own_cpu.saturating_sub(last.unwrap_or_default().own_cpu);
         self.checks.push(TimerCheck { at: now, own_cpu });
         let late = now.saturating_sub(due).saturating_sub(own);
-        if ON_TIME < late {
-            let recovery = if SPIKE < late { RECOVERY } else { Duration::ZERO };
+        if late > ON_TIME {
+            let recovery = if late > SPIKE { RECOVERY } else { Duration::ZERO };
             self.taken.push(now - late..now + recovery);
             self.result.worst = self.result.worst.max(late);
         }

@@ -243,7 +243,7 @@ impl Operation {
 fn step_of_run(run: &[&Operation]) -> PathStep {
     let first = run[0].step();
     match run[0].answered_by {
-        Some(group) if 1 < run.len() => {
+        Some(group) if run.len() > 1 => {
             PathStep { words: format!("group {group} answers {} operations", run.len()), ..first }
         }
         _ => first,
@@ -255,7 +255,7 @@ fn step_of_run(run: &[&Operation]) -> PathStep {
 fn shortened(mut steps: Vec<PathStep>, first: Option<usize>) -> Vec<PathStep> {
     let last_ones = steps.len().saturating_sub(STEPS_MAX);
     steps.drain(..first.map_or(last_ones, |first| first.saturating_sub(2).min(last_ones)));
-    if STEPS_MAX < steps.len() {
+    if steps.len() > STEPS_MAX {
         let middle = STEPS_MAX * 2 / 3..steps.len() - STEPS_MAX / 3;
         let gap =
             PathStep { at: steps[middle.start].at, words: format!("({} more)", middle.len()) };

@@ -44,7 +44,7 @@ impl StateSize {
 impl fmt::Display for StateSize {
     fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(out, "{} bytes", self.bytes)?;
-        if 0 < self.snapshot_copy_bytes {
+        if self.snapshot_copy_bytes > 0 {
             write!(out, ", apart from a {}-byte copy of its snapshot", self.snapshot_copy_bytes)?;
         }
         Ok(())

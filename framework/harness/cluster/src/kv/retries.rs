@@ -49,7 +49,7 @@ impl KvCluster {
         }
         let stays = stays.lock().clone();
         for (client, Stay { since, until, reply_count }) in stays {
-            if REPLIES_MAX <= reply_count && STAY_MAX <= until - since {
+            if reply_count >= REPLIES_MAX && until - since >= STAY_MAX {
                 self.report(Violation::new(Breach::STAYS_WITH_SERVER,
                     format!("client {client} to try another server than server {cut_off}, which is cut off"),
                     format!("it has received {reply_count} replies from there since {}, and has asked no other", seconds(since)),));

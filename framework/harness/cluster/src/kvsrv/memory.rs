@@ -59,7 +59,7 @@ impl SingleServer {
         let mut clerk = self.shared.kind.make_clerk(end.clone());
         let value_of = |version| format!("{version:06}");
         let version = number as u64;
-        let expected = (0 < version).then(|| Versioned { value: value_of(version), version });
+        let expected = (version > 0).then(|| Versioned { value: value_of(version), version });
         let found = clerk.get(KEY);
         if found != expected {
             let get = Request::Get.describe(KEY);

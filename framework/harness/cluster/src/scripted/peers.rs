@@ -222,7 +222,7 @@ impl ScriptedPeers {
     pub fn play(&self, script: impl Fn(u64) -> PlayResult) {
         let over = (1..=TRIES).any(|attempt| {
             let term = self.term_above_subject(attempt);
-            self.reelection.lock().is_needed = 1 < attempt;
+            self.reelection.lock().is_needed = attempt > 1;
             let result = script(term);
             *self.reelection.lock() = Reelection::default();
             result.is_ok()

@@ -213,7 +213,7 @@ impl ScriptedPeers {
     /// The subject's real term, given the term in its reply. If the reply has term 0, this asks
     /// `state` instead, because only one test is about that deviation.
     fn true_term(&self, told: u64) -> u64 {
-        if 0 < told {
+        if told > 0 {
             return told;
         }
         self.state(self.subject).map_or(0, |state| self.reelection().term_in_script(state.term))

@@ -165,7 +165,7 @@ impl<'a> FailedRun<'a> {
                 && call.delivered.is_some_and(|at| at <= delivery.at)
                 && call.is_accepted()
         };
-        let followers = BTreeSet::from_iter(self.calls().filter(acknowledges).map(|it| it.to));
+        let followers: BTreeSet<_> = self.calls().filter(acknowledges).map(|it| it.to).collect();
         self.trace.entries.contains_key(&(group, index, term))
             && self.has_fixed_voters(group)
             && self.quorum(group).is_reached_by(followers.len() + 1)

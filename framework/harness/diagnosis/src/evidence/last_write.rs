@@ -99,7 +99,7 @@ impl<'a> LastWrite<'a> {
             seen.add(&step, trace);
             // After a snapshot, one entry may still have been in flight. A second entry shows that
             // the applier has resumed, so the snapshot is no longer the last write.
-            if state == State::Applied && 1 < seen.applied_count {
+            if state == State::Applied && seen.applied_count > 1 {
                 last = Self::default();
             }
         }

@@ -313,7 +313,7 @@ impl<'a> FailedRun<'a> {
         let leads = |call: &&Call| {
             call.from == leader && call.rpc.last().is_some() && call.rpc.term() == Some(term)
         };
-        let Some(elected) = self.calls().find(leads).filter(|first| since < first.sent && 1 < term)
+        let Some(elected) = self.calls().find(leads).filter(|first| since < first.sent && term > 1)
         else {
             return;
         };

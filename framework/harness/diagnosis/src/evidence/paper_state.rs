@@ -40,7 +40,7 @@ impl<'a> PaperState<'a> {
     pub(super) fn new(fields: &'a Fields) -> Self {
         let outer =
             |(name, value): (&'a str, &'a str)| (name.to_owned(), Item { key: Some(name), value });
-        let mut all = Vec::from_iter(fields.iter().map(outer));
+        let mut all: Vec<_> = fields.iter().map(outer).collect();
         let mut level = 0..all.len();
         for _ in 1..DEPTH_MAX {
             for place in level.clone() {

@@ -225,7 +225,7 @@ impl<'a> FailedRun<'a> {
             let text =
                 format!("{sender} has shown an entry of term {held}, and later sent {request}");
             self.add_timeless_sentence(pre_vote.from, text, None);
-        } else if TIMEOUT_MAX < silence {
+        } else if silence > TIMEOUT_MAX {
             let text = format!(
                 "{voter} refused, and had sent or accepted no AppendEntries for {}",
                 span(silence)

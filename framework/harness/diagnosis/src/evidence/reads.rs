@@ -85,7 +85,7 @@ impl FailedRun<'_> {
         let is_foreign = |(key, text): &(&str, &str)| {
             // A shorter text may be a part of any reply.
             *key != input.key
-                && 6 < text.len()
+                && text.len() > 6
                 && contains(reply, text.as_bytes())
                 && !writes().any(|(key, own)| key == input.key && own.contains(text))
         };
@@ -219,5 +219,5 @@ fn wait_for_bare_reply(call: &Call) -> Option<Duration> {
     let (at, reply) = call.reply.as_ref()?;
     let word = Value::new(reply).as_str()?;
     let waited = *at - call.arrived?;
-    (TIMEOUT_MIN <= waited && word.chars().all(char::is_alphabetic)).then_some(waited)
+    (waited >= TIMEOUT_MIN && word.chars().all(char::is_alphabetic)).then_some(waited)
 }

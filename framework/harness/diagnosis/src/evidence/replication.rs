@@ -239,7 +239,7 @@ impl<'a> FailedRun<'a> {
     /// Reports a slow reply after which the calling thread did nothing.
     fn add_dropped_reply(&mut self, call: &Call) {
         let took = call.delivered.unwrap_or(call.sent) - call.sent;
-        if LATE < took && call.resumed_at.is_none() {
+        if took > LATE && call.resumed_at.is_none() {
             let text = format!(
                 "that reply took {}, and the thread that got it has taken no lock and woken nobody since",
                 span(took)
@@ -273,7 +273,7 @@ impl<'a> FailedRun<'a> {
                 ),
             };
         };
-        if Some(journey.index) <= last.rpc.last() && 1 < recent.len() {
+        if Some(journey.index) <= last.rpc.last() && recent.len() > 1 {
             self.evidence.obeyed.push(R3);
         }
         if !refusals.is_empty() {

@@ -72,7 +72,7 @@ impl<'a> FailedRun<'a> {
         let is_own = |state: &&State| {
             history.counts(state) && self.trace.party_on(state.machine) == Some(server)
         };
-        let own = Vec::from_iter(history.states.iter().filter(is_own));
+        let own: Vec<_> = history.states.iter().filter(is_own).collect();
         let with_place = |place: &usize| (*place, &history.sections[*place]);
         let around = |state: &'a State| {
             let is_earlier = |place: &usize| history.sections[*place].began < at;

@@ -143,7 +143,7 @@ impl FailedRun<'_> {
                     format!("got an entry for index {index}, and then applied that index"),
                 )
             }
-            _ if call.is_copy() || LATE < at - call.sent => {
+            _ if call.is_copy() || at - call.sent > LATE => {
                 (&[A2, S4], Sign, format!("got a request that was {} old", span(at - call.sent)))
             }
             _ => return,

@@ -57,7 +57,7 @@ impl<'a> FailedRun<'a> {
             return;
         };
         self.add_action(answer);
-        if let Some(step) = history.steps().last().filter(|it| 1 < it.voters.sets.len()) {
+        if let Some(step) = history.steps().last().filter(|it| it.voters.sets.len() > 1) {
             let text = format!("the voters have been joint since {}", seconds(step.at));
             self.add_timeless_sentence(leader, text, None);
             self.advise(

@@ -111,7 +111,7 @@ impl FailedRun<'_> {
                 if call.is_copy() {
                     text += " again";
                 }
-                if LATE < at - call.sent {
+                if at - call.sent > LATE {
                     text += &format!(", {} after it was sent", span(at - call.sent));
                 }
                 (at, text, self.handling_line(call))

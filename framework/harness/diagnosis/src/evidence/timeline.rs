@@ -71,7 +71,10 @@ mod tests {
             timeline.add(at.map(Duration::from_secs), fact);
         }
         let (trail, focus) = timeline.finish();
-        assert_eq!(Vec::from_iter(trail.iter().map(|it| &it.words)), ["cause", "remark", "effect"]);
+        assert_eq!(
+            trail.iter().map(|it| &it.words).collect::<Vec<_>>(),
+            ["cause", "remark", "effect"]
+        );
         assert_eq!(focus, ["cause", "remark", "effect"]);
     }
 
@@ -85,7 +88,7 @@ mod tests {
             timeline.settle();
         }
         let (trail, focus) = timeline.finish();
-        assert_eq!(Vec::from_iter(trail.iter().map(|it| &it.words)), ["cause", "effect"]);
+        assert_eq!(trail.iter().map(|it| &it.words).collect::<Vec<_>>(), ["cause", "effect"]);
         assert_eq!(focus, ["cause"]);
     }
 }

@@ -23,7 +23,7 @@ impl FailedRun<'_> {
         let leader = asked.by;
         let name = self.name(target);
         let accepted_count = self.accepted_since(&asked);
-        if 0 < accepted_count {
+        if accepted_count > 0 {
             let commands = counted(accepted_count, "command", "commands");
             self.add_timeless_sentence(
                 leader,

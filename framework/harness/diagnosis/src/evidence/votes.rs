@@ -60,13 +60,16 @@ impl<'a> FailedRun<'a> {
     /// Whether the last request that `server` accepted or sent reaches as far as any earlier one.
     /// If so, the server had nothing to truncate.
     pub(super) fn has_only_appended(&self, server: Party) -> bool {
-        let ends = Vec::from_iter(self.actions(server).filter_map(|action| match action.kind {
-            ActionKind::Answers(call) if !self.trace.calls[call].is_accepted() => None,
-            ActionKind::Answers(call) | ActionKind::Sends(call) => {
-                self.trace.calls[call].rpc.last()
-            }
-            _ => None,
-        }));
+        let ends: Vec<_> = self
+            .actions(server)
+            .filter_map(|action| match action.kind {
+                ActionKind::Answers(call) if !self.trace.calls[call].is_accepted() => None,
+                ActionKind::Answers(call) | ActionKind::Sends(call) => {
+                    self.trace.calls[call].rpc.last()
+                }
+                _ => None,
+            })
+            .collect();
         ends.last() == ends.iter().max()
     }
 

@@ -45,7 +45,7 @@ impl<'a> FailedRun<'a> {
         if copies.iter().any(|it| !it.is_transfer) {
             copies.retain(|it| !it.is_transfer);
         }
-        if !is_unique || (copies.is_empty() && !is_readable && 1 < writes.len()) {
+        if !is_unique || (copies.is_empty() && !is_readable && writes.len() > 1) {
             return false;
         }
         let committed: Vec<Logged<'_>> =

@@ -187,7 +187,7 @@ impl<'a> FailedRun<'a> {
             // A single voter commits entries without sending them.
             let names_own_entry = call.entry.term == term
                 && !self.trace.entries.contains_key(&(group, call.entry.index, term));
-            let is_joint = 1 < history.at(index - 1).sets.len().max(step.voters.sets.len());
+            let is_joint = history.at(index - 1).sets.len().max(step.voters.sets.len()) > 1;
             let (rule, fact) = match history.steps()[..place].last() {
                 Some(last) if commit < last.index => {
                     (J1, format!("the previous change has index {}", last.index))

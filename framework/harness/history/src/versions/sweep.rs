@@ -138,7 +138,7 @@ impl<'h> Sweep<'h> {
         order.reverse();
         let found = |state: &State<'_>| {
             let State { version, value, .. } = *state;
-            (0 < version).then(|| Versioned { value: value.to_owned(), version })
+            (version > 0).then(|| Versioned { value: value.to_owned(), version })
         };
         let mut possible: Vec<_> = stuck.keys().map(found).collect();
         possible.dedup();
@@ -159,7 +159,7 @@ fn fits_without_effect(operation: &Operation, state: &State<'_>) -> bool {
     match (&operation.request, operation.answer()) {
         (_, Some(Answer::Found(None))) => state.version == 0,
         (_, Some(Answer::Found(Some(found)))) => {
-            0 < state.version && found.version == state.version && found.value == state.value
+            state.version > 0 && found.version == state.version && found.value == state.value
         }
         (Request::Put { version, .. }, Some(Answer::Outcome(outcome))) => {
             match outcome_of(*version, state.version) {

@@ -22,7 +22,7 @@ fn put(time: [u64; 2], value: &str, version: u64, outcome: PutOutcome) -> Operat
 }
 
 fn get(time: [u64; 2], value: &str, version: u64) -> Operation {
-    let found = (0 < version).then(|| Versioned { value: value.to_owned(), version });
+    let found = (version > 0).then(|| Versioned { value: value.to_owned(), version });
     operation(time, Request::Get, Answer::Found(found))
 }
 
@@ -112,5 +112,5 @@ fn the_check_agrees_with_a_search_of_all_orders() {
         assert_eq!(check(&history).is_ok(), expected, "{history:#?}");
         accepted += u32::from(expected);
     }
-    assert!(1000 < accepted, "only {accepted} histories were linearizable");
+    assert!(accepted > 1000, "only {accepted} histories were linearizable");
 }

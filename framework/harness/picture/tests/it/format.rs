@@ -78,7 +78,7 @@ fn fields(value: &Value, found: &mut Vec<String>) {
 fn every_field_is_documented() {
     let mut found = Vec::new();
     fields(&serde_json::to_value(whole()).expect("a picture is JSON"), &mut found);
-    assert!(30 < found.len(), "there are too few fields: {found:?}");
+    assert!(found.len() > 30, "there are too few fields: {found:?}");
     let section = DOCS.split("\n## ").find(|it| it.starts_with("Pictures")).expect("its section");
     let missing: Vec<_> =
         found.iter().filter(|field| !section.contains(&format!("`{field}`"))).collect();

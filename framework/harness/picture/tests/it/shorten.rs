@@ -47,5 +47,5 @@ fn a_flood_of_quiet_events_leaves_the_last_steps() {
     picture.shorten();
 
     let steps = picture.events.iter().filter(|event| event.kind == Kind::Step);
-    assert_eq!(Vec::from_iter(steps.map(|event| event.at)), Vec::from_iter(400..500));
+    assert_eq!(steps.map(|event| event.at).collect::<Vec<_>>(), Vec::from_iter(400..500));
 }

@@ -234,7 +234,7 @@ impl Clients {
     pub(super) fn check_batch(&mut self, keys_max: usize, limit: Duration) {
         let lab = self.lab.clone();
         let clerk_count = if has_budget(&lab) { draw_count(&lab, &CLERKS) as usize } else { 1 };
-        let is_slow = FAST_ROUND_TRIP_MAX < round_trip(&lab);
+        let is_slow = round_trip(&lab) > FAST_ROUND_TRIP_MAX;
         let clerk_count = if is_slow { clerk_count.min(SLOW_CLERKS_MAX) } else { clerk_count };
         let count = (draw_count(&lab, &BATCH) as usize).max(clerk_count);
         // Few clerks share a key, because the cost of checking linearizability grows quickly with

@@ -60,7 +60,7 @@ pub fn dwell(world: &World, time: Duration) {
 /// Whether this trial's requests are large. Labs whose requests have a size draw `SIZE` before the
 /// first phase.
 pub fn has_large_requests(world: &World) -> bool {
-    world.drawn(&SIZE).is_some_and(|bytes| LARGE_BYTES <= bytes)
+    world.drawn(&SIZE).is_some_and(|bytes| bytes >= LARGE_BYTES)
 }
 
 /// Draws a parameter that multiplies the work. With large requests, it returns the ordinary value.
@@ -72,7 +72,7 @@ pub(super) fn snapshot_above(world: &World) -> Option<usize> {
     if !world.supports(Capability::Snapshots) {
         return None;
     }
-    Some(world.draw(&SNAPSHOT_LIMIT) as usize).filter(|above| 0 < *above)
+    Some(world.draw(&SNAPSHOT_LIMIT) as usize).filter(|above| *above > 0)
 }
 
 /// Checks that the logs of these servers of a service become small. The servers must be connected

@@ -111,7 +111,7 @@ fn run_one<S: Subject>(phase: Phase, subject: &mut S, group: &Group<S::Kind>, ra
             // Duplicates would otherwise continue for the rest of the trial, and double its cost.
             group.network().set_duplicates(None);
         }
-        Phase::Minority if 3 <= group.len() => lose_minority(subject, group, random),
+        Phase::Minority if group.len() >= 3 => lose_minority(subject, group, random),
         Phase::Minority | Phase::Outage => lose_majority(subject, group, random),
         Phase::Flapping => flap(subject, group, random),
         Phase::Comeback => come_back(subject, group, random),
@@ -146,7 +146,7 @@ fn flap<S: Subject>(subject: &mut S, group: &Group<S::Kind>, random: &mut Random
     subject.begin_work(random);
     let mut read_bytes = 0;
     for number in 0..repeats {
-        if !has_budget(group) || READ_BYTES_MAX < read_bytes {
+        if !has_budget(group) || read_bytes > READ_BYTES_MAX {
             break;
         }
         let server = if hits_leader { leader_of(group, &group.everyone()) } else { follower };

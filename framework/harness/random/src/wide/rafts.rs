@@ -75,8 +75,8 @@ impl RaftSubject {
     pub fn draw_around(lab: &Lab, make: impl FnOnce(Option<Interval>) -> Cluster) -> Self {
         let entries =
             if lab.supports(Capability::Snapshots) { lab.draw(&SNAPSHOT_INTERVAL) } else { 0 };
-        let snapshots = (0 < entries)
-            .then(|| Interval { entries, only: (0 < lab.draw(&UNEVEN_SNAPSHOTS)).then_some(0) });
+        let snapshots = (entries > 0)
+            .then(|| Interval { entries, only: (lab.draw(&UNEVEN_SNAPSHOTS) > 0).then_some(0) });
         let cluster = make(snapshots);
         let lag = ServiceLag {
             delivery_time: Duration::from_millis(lab.draw(&DELIVERY_TIME)),
@@ -118,7 +118,7 @@ impl RaftSubject {
         let mut bytes = cluster.draw(&SIZE) as usize;
         if has_large_requests(cluster) {
             self.large_count += 1;
-            if LARGE_COMMANDS_MAX < self.large_count {
+            if self.large_count > LARGE_COMMANDS_MAX {
                 bytes = SIZE.values[0].0 as usize;
             }
         }

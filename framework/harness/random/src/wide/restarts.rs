@@ -46,7 +46,7 @@ pub(super) fn run<K: GroupKind>(
     let hits_all = seeds.random_bool(0.8);
     work(seeds);
     for count in 0..RESTARTS_MAX {
-        if !has_budget(group) || (RESTARTS_MIN <= count && !is_snapshot_overdue(group)) {
+        if !has_budget(group) || (count >= RESTARTS_MIN && !is_snapshot_overdue(group)) {
             break;
         }
         // Each step has its own random numbers, so it keeps its choices when others are left out.

@@ -177,7 +177,7 @@ fn serve_alone(shards: &mut Shards, random: &mut Random) {
     let (key, owner, _) = draw_move(shards, random);
     // No test can see whether a group has finished its moves, so wait for as long as they may take.
     let time = shards.patience() - Duration::from_secs(20);
-    if Duration::from_secs(15) < time || !cluster.supports(Capability::ProgressInPartitions) {
+    if time > Duration::from_secs(15) || !cluster.supports(Capability::ProgressInPartitions) {
         return late_message(shards, random);
     }
     thread::sleep(time + Duration::from_secs(3));

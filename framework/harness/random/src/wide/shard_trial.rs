@@ -83,7 +83,7 @@ impl Subject for Shards {
 
     fn check_batch(&mut self, _: &ShardGroup, _: &[usize], _: &mut Random) {
         // With slow links, a design that sends one key at a time could not move many in time.
-        let is_slow = Duration::from_millis(10) < round_trip(&self.cluster);
+        let is_slow = round_trip(&self.cluster) > Duration::from_millis(10);
         self.clients.check_batch(if is_slow { 30 } else { usize::MAX }, self.patience());
     }
 

@@ -64,7 +64,7 @@ pub(super) fn begin<S: Subject>(
     group: &Group<S::Kind>,
     random: &mut Random,
 ) {
-    if workload == ClientWorkload::Nobody || WAITING_MAX <= subject.busy_count() {
+    if workload == ClientWorkload::Nobody || subject.busy_count() >= WAITING_MAX {
         return;
     }
     let count = pick(random, &[2, 4, 8, 24]);
@@ -129,7 +129,7 @@ impl Pace {
         let end = now() + self.time;
         for _ in (0..self.count).take_while(|_| now() < end) {
             ask(if random.random_bool(self.reads) { Request::Read } else { Request::Write });
-            if 0 < self.pause_ms {
+            if self.pause_ms > 0 {
                 thread::sleep(Duration::from_millis(random.random_range(0..self.pause_ms)));
             }
         }

@@ -139,7 +139,8 @@ impl<'a> Search<'a> {
     /// is nearer to the assignment than its caller.
     fn chain(&self, function: usize, lines: std::ops::Range<usize>) -> Vec<Marks> {
         let Function { file, head, body, .. } = &self.functions[function];
-        let mut marked = Vec::from_iter(body.iter().enumerate().take(lines.end).skip(lines.start));
+        let mut marked: Vec<_> =
+            body.iter().enumerate().take(lines.end).skip(lines.start).collect();
         marked.retain(|(_, line)| self.reaches(line));
         if marked.is_empty() {
             return Vec::new();

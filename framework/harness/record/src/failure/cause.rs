@@ -67,7 +67,7 @@ impl Cause {
         let mut listed = BTreeSet::new();
         // A violation that came before the example's failure cannot be its consequence.
         let earlier = first.clearest.earlier.iter().map(EarlierViolation::identity);
-        let shown = BTreeSet::from_iter(earlier.chain([first.clearest.identity()]));
+        let shown: BTreeSet<_> = earlier.chain([first.clearest.identity()]).collect();
         for group in below {
             members.extend(&group.places);
             let (identity, rule) = first_violation(group.clearest);

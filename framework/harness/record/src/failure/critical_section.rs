@@ -69,7 +69,7 @@ mod tests {
 
     /// The lines of `text` are separated by `|`, and `HERE` marks one.
     fn shown(text: &str) -> String {
-        let lines = Vec::from_iter(text.split('|'));
+        let lines: Vec<_> = text.split('|').collect();
         let at = lines.iter().position(|it| it.contains("HERE")).expect("a mark");
         lines[around(&lines, 0, at)].join("|")
     }

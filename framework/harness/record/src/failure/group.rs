@@ -51,7 +51,7 @@ pub(super) fn groups<'a, R: Ord>(
 
 /// The proven rule, or else the first guess if it has a strong reason or several weak ones.
 fn supported_rule(failure: &Failure) -> Option<&str> {
-    let guess = if 1 < failure.clarity { failure.first_guess() } else { None };
+    let guess = if failure.clarity > 1 { failure.first_guess() } else { None };
     failure.rule().or(guess)
 }
 
@@ -164,7 +164,7 @@ impl<'a> Group<'a> {
     pub(super) fn may_follow(&self, clearer: &Self) -> bool {
         const RAFT: u32 = 2;
         // The services of the later labs run on Raft.
-        let runs_on_it = clearer.lab() == RAFT && RAFT < self.lab();
+        let runs_on_it = clearer.lab() == RAFT && self.lab() > RAFT;
         if self.lab() != clearer.lab() && !runs_on_it {
             return false;
         }

@@ -60,7 +60,7 @@ pub fn shared_caps(failures: &[&Minor]) -> Vec<Vec<usize>> {
     let mut rest = Vec::from_iter(0..failures.len());
     let mut groups = Vec::new();
     while !rest.is_empty() {
-        let symptoms = BTreeSet::from_iter(rest.iter().map(|place| &failures[*place].rules));
+        let symptoms: BTreeSet<_> = rest.iter().map(|place| &failures[*place].rules).collect();
         let rank = |rule: &&String| {
             let explained = symptoms.iter().filter(|rules| rules.contains(rule));
             (explained.clone().count(), explained.filter(|rules| rules[0] == **rule).count())
@@ -85,7 +85,7 @@ mod tests {
             rules: rules.split_whitespace().map(str::to_owned).collect(),
             risk: String::new(),
         };
-        let failures = Vec::from_iter(failures.iter().map(minor));
+        let failures: Vec<_> = failures.iter().map(minor).collect();
         shared_caps(&Vec::from_iter(&failures))
     }
 

@@ -22,7 +22,7 @@ impl Excerpt {
         if marks.is_empty() {
             marks.push(statements.len().saturating_sub(1));
         }
-        let mut ranked = Vec::from_iter(statements.into_iter().enumerate());
+        let mut ranked: Vec<_> = statements.into_iter().enumerate().collect();
         ranked.sort_by_key(|(place, number)| {
             // Lines before a mark count as nearer, because they have the conditions that lead to
             // it.
@@ -71,11 +71,11 @@ mod tests {
 
     /// The lines of `text` are separated by `|`, and the last one has the mark.
     fn narrowed(text: &str, count: usize) -> String {
-        let lines = Vec::from_iter(text.split('|').map(str::to_owned));
+        let lines: Vec<_> = text.split('|').map(str::to_owned).collect();
         let marked = vec![lines.len()];
         let mut excerpt = Excerpt { first: 1, lines, marked, ..Excerpt::default() };
         assert_eq!(excerpt.narrow(count), excerpt.shown().count());
-        Vec::from_iter(excerpt.shown().map(|number| excerpt.line(number))).join("|")
+        excerpt.shown().map(|number| excerpt.line(number)).collect::<Vec<_>>().join("|")
     }
 
     #[test]

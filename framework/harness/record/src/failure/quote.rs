@@ -48,7 +48,7 @@ impl Failure {
         for excerpt in excerpts {
             code.extend(code.iter().try_fold(excerpt, Excerpt::without));
             let line_count: usize = code.iter().map(|it| it.lines.len()).sum();
-            if code.len() == EXCERPTS_MAX || 1 < code.len() && ENOUGH_LINES <= line_count {
+            if code.len() == EXCERPTS_MAX || code.len() > 1 && line_count >= ENOUGH_LINES {
                 break;
             }
         }
@@ -60,7 +60,7 @@ impl Failure {
     /// Excerpts of the lines that the facts name. A panic keeps the order of its stack. Otherwise
     /// the first line of `focus` comes first.
     fn cited_lines(&self, read: impl Fn(&str) -> Option<String>) -> Vec<Excerpt> {
-        let mut places = Vec::from_iter(self.facts.iter().filter_map(|it| it.source.as_ref()));
+        let mut places: Vec<_> = self.facts.iter().filter_map(|it| it.source.as_ref()).collect();
         places.dedup();
         if self.kind == Some(FailureKind::Panic) {
             let frames = places.into_iter().filter_map(|place| self.frame(place, &read));
@@ -115,10 +115,10 @@ impl Failure {
             let mut room = FEW_LINES;
             let is_callee = |excerpt: &&Excerpt| excerpt.field.is_some();
             let callees = self.code.iter().skip(1).take_while(is_callee);
-            let needs = Vec::from_iter(callees.map(|it| it.statements().len().min(CALLEE_LINES)));
+            let needs: Vec<_> = callees.map(|it| it.statements().len().min(CALLEE_LINES)).collect();
             let mut later_needs = needs.iter();
             self.code.retain_mut(|excerpt| {
-                let has_room = LINES_MIN <= room;
+                let has_room = room >= LINES_MIN;
                 let own_room = room.saturating_sub(later_needs.clone().sum());
                 room -= excerpt.narrow(own_room.min(FEW_LINES_EACH));
                 later_needs.next();
@@ -209,7 +209,7 @@ mod tests {
         };
         let mut failure = with_state(vec![step]);
         failure.quote(|_| Some(source.to_owned()));
-        let quoted = Vec::from_iter(failure.code.iter().map(|it| (shown(it), it.marked.clone())));
+        let quoted: Vec<_> = failure.code.iter().map(|it| (shown(it), it.marked.clone())).collect();
         assert_eq!(quoted, [(vec![2], vec![2]), (vec![5, 6], vec![6])]);
     }
 
@@ -248,7 +248,7 @@ mod tests {
         };
         let mut failure = with_state(vec![step]);
         failure.quote(|_| Some(source.to_owned()));
-        let functions = Vec::from_iter(failure.code.iter().flat_map(|it| &it.function));
+        let functions: Vec<_> = failure.code.iter().flat_map(|it| &it.function).collect();
         assert_eq!(functions, ["onReply", "send"]);
     }
 

@@ -16,7 +16,7 @@ type Read<'a> = &'a dyn Fn(&str) -> Option<String>;
 /// state, and then the step's other functions: those that ran if that is known, or else the
 /// callees.
 pub(super) fn excerpts_of(step: &Fact, place: &str, read: Read<'_>) -> Vec<Excerpt> {
-    let mut changes = Vec::from_iter(step.changes.iter().filter(|it| it.source.is_some()));
+    let mut changes: Vec<_> = step.changes.iter().filter(|it| it.source.is_some()).collect();
     let is_at_place = |change: &&FieldChange| change.source.as_deref() == Some(place);
     if step.link == Link::Direct && changes.iter().any(is_at_place) {
         // The trail names this exact write, so the step's other writes get no mark.
@@ -30,7 +30,7 @@ pub(super) fn excerpts_of(step: &Fact, place: &str, read: Read<'_>) -> Vec<Excer
 }
 
 fn sections(step: &Fact, place: &str, changes: &[&FieldChange], read: Read<'_>) -> Vec<Excerpt> {
-    let mut marks = Vec::from_iter(changes.iter().filter_map(|change| change.source.clone()));
+    let mut marks: Vec<_> = changes.iter().filter_map(|change| change.source.clone()).collect();
     let ran = step
         .lines_run
         .iter()
@@ -54,10 +54,10 @@ fn sections(step: &Fact, place: &str, changes: &[&FieldChange], read: Read<'_>) 
         excerpt.keep_path(&step.lines_run);
     }
     let is_central = |excerpt: &Excerpt| excerpt.place == place || !excerpt.marked.is_empty();
-    let central = Vec::from_iter(excerpts.iter().filter(|it| is_central(it)).cloned());
+    let central: Vec<_> = excerpts.iter().filter(|it| is_central(it)).cloned().collect();
     excerpts.retain(|excerpt| {
         let shown = excerpt.shown().count();
-        is_central(excerpt) || LINES_MIN <= shown && is_called_by(excerpt, &central)
+        is_central(excerpt) || shown >= LINES_MIN && is_called_by(excerpt, &central)
     });
     if step.link == Link::Next
         && let [first, _, ..] = &excerpts[..]

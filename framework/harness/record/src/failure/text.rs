@@ -137,7 +137,7 @@ impl Fact {
                 lines.push(format!("  {:columns$}  -> {after}", ""));
             }
         }
-        if 0 < self.changes_left_out {
+        if self.changes_left_out > 0 {
             let rest = counted(self.changes_left_out, "further change", "further changes");
             lines.push(format!("  and {rest}"));
         }

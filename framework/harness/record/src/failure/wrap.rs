@@ -13,10 +13,10 @@ pub(super) fn wrapped(line: &str, indent: usize) -> String {
     let mut column = own_indent;
     for (place, word) in line[own_indent..].split(' ').enumerate() {
         let width = word.chars().count();
-        if indent < column && WIDTH <= column + width {
+        if indent < column && column + width >= WIDTH {
             text += &format!("\n{:indent$}", "");
             column = indent;
-        } else if 0 < place {
+        } else if place > 0 {
             text.push(' ');
             column += 1;
         }

@@ -102,10 +102,10 @@ impl Observations {
     /// come from a damaged log, and not from the handler.
     pub(crate) fn may_be_damaged(&self, server: usize) -> bool {
         let known = &self.servers[server];
-        1 < known.incarnation
-            || 0 < known.saved.snapshot_bytes
+        known.incarnation > 1
+            || known.saved.snapshot_bytes > 0
             || !known.own_snapshots.is_empty()
-            || 0 < known.snapshot_sent_max()
+            || known.snapshot_sent_max() > 0
     }
 
     /// Whether `server` may have `entry` although no message has shown that. A single voter can win a term,
@@ -126,7 +126,7 @@ impl Observations {
     pub(crate) fn snapshot_of_leader(&self) -> Option<(usize, u64)> {
         let (_, leader) = self.elections.leaders().next()?;
         let covered = self.servers[leader].saved.snapshot_index;
-        (0 < covered).then_some((leader, covered))
+        (covered > 0).then_some((leader, covered))
     }
 
     /// Whether the messages prove that `server` never got the committed entry at `index`, neither
@@ -160,7 +160,7 @@ impl Observations {
     pub(crate) fn begin_incarnation(&mut self, server: usize) -> ServerIncarnation {
         // The crash has ended all the server's handlers, but a vote that it has already sent may
         // still arrive.
-        let is_handled = |call: &OpenCall| call.to == server && 0 < call.running;
+        let is_handled = |call: &OpenCall| call.to == server && call.running > 0;
         self.calls.retain(|_, call| !is_handled(call) || (call.granted && !call.is_over));
         for (_, call) in self.calls.iter_mut().filter(|(_, call)| is_handled(call)) {
             call.running = 0;

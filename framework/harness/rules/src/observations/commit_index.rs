@@ -54,7 +54,7 @@ impl CommitIndex {
         self.term = self.term.min(term_min);
         self.latest = None;
         self.lower.clear();
-        self.has_no_leader_since_restart = 0 < self.known;
+        self.has_no_leader_since_restart = self.known > 0;
     }
 
     /// The highest commit index that the server can have now.
@@ -103,7 +103,7 @@ impl CommitIndex {
     /// back to it.
     pub(crate) fn moved_back(&self, last: u64, index: u64) -> Option<u64> {
         let latest = self.latest.filter(|latest| *latest < last);
-        let just_before = || self.lower.get(&(index - 1)).copied().filter(|lower| 0 < *lower);
+        let just_before = || self.lower.get(&(index - 1)).copied().filter(|lower| *lower > 0);
         if index <= last { latest.or_else(just_before) } else { None }
     }
 

@@ -169,7 +169,7 @@ impl CommittedLog {
                 }
             }
             let prev = entry.index - 1;
-            let prev_term = if 0 < prev { entries.prev_term(entry) } else { None };
+            let prev_term = if prev > 0 { entries.prev_term(entry) } else { None };
             next = prev_term.map(|term| EntryId { index: prev, term });
         }
         Ok(())

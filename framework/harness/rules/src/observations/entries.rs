@@ -176,7 +176,7 @@ impl Entries {
     pub(crate) fn extend_log(&mut self, leader_term: u64, id: EntryId) -> Option<u64> {
         let tip = self.tips.get(&leader_term).copied();
         if let Some(tip) = tip.filter(|tip| id.index <= tip.index) {
-            let has_several = 1 < self.at(id.index).len();
+            let has_several = self.at(id.index).len() > 1;
             let earlier = has_several.then(|| self.ancestor(tip, id.index)).flatten();
             return earlier.filter(|earlier| *earlier != id.term);
         }

@@ -80,7 +80,7 @@ impl fmt::Display for LastSeen {
             Some((term, text)) => write!(f, "{text} term {term}")?,
             None => write!(f, "has shown no term since it last started")?,
         }
-        if 0 < self.commit {
+        if self.commit > 0 {
             write!(f, ", its messages show commit index {}", self.commit)?;
         }
         Ok(())

@@ -32,11 +32,11 @@ impl Observations {
 
     /// Whether any server has made or saved a snapshot.
     pub fn has_snapshots(&self) -> bool {
-        self.servers.iter().any(|it| 0 < it.saved.snapshot_bytes || !it.own_snapshots.is_empty())
+        self.servers.iter().any(|it| it.saved.snapshot_bytes > 0 || !it.own_snapshots.is_empty())
     }
 
     /// Whether any server has started more than once.
     pub fn has_restarts(&self) -> bool {
-        self.servers.iter().any(|it| 1 < it.incarnation)
+        self.servers.iter().any(|it| it.incarnation > 1)
     }
 }

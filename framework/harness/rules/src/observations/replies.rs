@@ -32,7 +32,7 @@ impl Observations {
         if matches!(call.content, Content::PreVote) && reply.vote_granted == Some(false) {
             call.answered_in = call.answered_in.max(reply.term.unwrap_or_default());
         }
-        if 0 < call.running || !call.is_over {
+        if call.running > 0 || !call.is_over {
             self.calls.insert(number, call);
         }
         self.with_side_finding(check).map_err(|violation| violation.by(Act::Now(who.server)))
@@ -149,7 +149,7 @@ impl Observations {
         known.known_state.act(Role::Follower, call.term);
         known.known_state.refusals = Refusals::default();
         self.check_term_not_over(server, call, Breach::STALE_LEADER_ACCEPTED, "the entries")?;
-        if call.term < call.arrival.log_end.last_leader && 1 < self.servers[server].incarnation {
+        if call.term < call.arrival.log_end.last_leader && self.servers[server].incarnation > 1 {
             // The server has forgotten a later term in which it had promised nothing, so this
             // leader may replace its entries.
             self.servers[server].log_end.release_after(call.term);

@@ -57,7 +57,7 @@ impl Observations {
         self.occasions.notice(Occasion::Candidacy, who.server);
         self.servers[who.server].known_state.act(Role::Candidate, term);
         let known = &mut self.servers[who.server];
-        if 1 < who.incarnation && term == known.terms.before_this_incarnation {
+        if who.incarnation > 1 && term == known.terms.before_this_incarnation {
             known.stood_again = Some(term);
         }
         self.check_sender(who.server, term, "a request for votes");
@@ -107,7 +107,7 @@ impl Observations {
         }
         let mut last = args.prev;
         self.check_complete(server, term, last)?;
-        if 0 < last.index {
+        if last.index > 0 {
             self.check_leader_appends(server, term, last)?;
         }
         let mut has_own = false;

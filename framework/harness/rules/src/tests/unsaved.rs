@@ -25,7 +25,7 @@ fn commit_the_lost_entries(h: &mut History, voter: usize) {
 fn acknowledged_late(slow: &[usize]) -> History {
     let mut h = History::new(5);
     h.elect(0, 1, (0, 0), &[3, 4]);
-    let calls = Vec::from_iter(slow.iter().map(|&to| (h.append(0, 1, (0, 0), &[1], 0), to)));
+    let calls: Vec<_> = slow.iter().map(|&to| (h.append(0, 1, (0, 0), &[1], 0), to)).collect();
     for &(call, follower) in &calls {
         h.arrive(call, follower);
         h.save(follower);

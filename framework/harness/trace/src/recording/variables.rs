@@ -29,7 +29,7 @@ impl Watched {
         }
         let value = cut(value.clone(), VALUE_CHARS_MAX);
         self.changes.push_back((micros(entry.at), machine, name, value));
-        if CHANGES_MAX < self.changes.len() {
+        if self.changes.len() > CHANGES_MAX {
             self.changes.pop_front();
             self.is_cut = true;
         }

@@ -31,7 +31,7 @@ pub fn brief(text: &str, room: usize) -> String {
 
 /// Whether the items look like raw bytes, which mean nothing to a reader.
 pub(super) fn is_opaque(items: &[Item<'_>]) -> bool {
-    NUMBERS_MAX < items.len() && items.iter().all(|item| item.value.parse::<u8>().is_ok())
+    items.len() > NUMBERS_MAX && items.iter().all(|item| item.value.parse::<u8>().is_ok())
 }
 
 fn count(items: &[Item<'_>]) -> String {
@@ -57,7 +57,7 @@ pub(super) fn last_elements(items: &[Item<'_>], room: usize) -> String {
         earlier -= 1;
     }
     let mut parts = Vec::new();
-    if 0 < earlier {
+    if earlier > 0 {
         parts.push(format!("{earlier} earlier"));
     }
     for (element, count) in runs.into_iter().rev() {
@@ -78,7 +78,7 @@ fn element(text: &str, room: usize) -> String {
     };
     let is_simple = |item: &&Item<'_>| item.value.len() <= 12 && !item.value.contains(['[', '"']);
     let simple = fields.items.iter().filter(is_simple).take(FIELDS_MAX);
-    let mut parts = Vec::from_iter(simple.map(|item| keyed(item, ELEMENT_CHARS)));
+    let mut parts: Vec<_> = simple.map(|item| keyed(item, ELEMENT_CHARS)).collect();
     if parts.len() < fields.items.len() {
         parts.push("..".to_owned());
     }

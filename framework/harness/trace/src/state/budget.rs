@@ -49,7 +49,7 @@ impl Budget {
 
     /// Whether the hard limit is reached, so that even a section in progress must be dropped.
     pub(super) fn is_exhausted(&self) -> bool {
-        SECOND_BYTES <= self.spent_bytes
+        self.spent_bytes >= SECOND_BYTES
     }
 
     pub(super) fn spend(&mut self, bytes: usize) {
@@ -68,13 +68,13 @@ pub(super) fn plan(
     is_in_time: impl Fn(&Section) -> bool,
 ) -> Selection {
     let costs = estimated_bytes(sections);
-    let from_last = Vec::from_iter((0..sections.len()).rev());
-    let suspects =
-        Vec::from_iter(from_last.iter().copied().filter(|it| is_suspect(&sections[*it])));
+    let from_last: Vec<_> = (0..sections.len()).rev().collect();
+    let suspects: Vec<_> =
+        from_last.iter().copied().filter(|it| is_suspect(&sections[*it])).collect();
     for group in [related, &suspects, &from_last] {
         let mut planned = 0;
         for &place in group {
-            if PLANNED_BYTES < planned {
+            if planned > PLANNED_BYTES {
                 break;
             }
             if is_in_time(&sections[place]) && selected.insert(place) {

@@ -75,8 +75,8 @@ fn differing_parts<'a>(
         return None;
     }
     let pairs = old.items.iter().zip(&new.items).enumerate();
-    let differing =
-        Vec::from_iter(pairs.filter(|(_, (old, new))| old != new).take(ELEMENTS_MAX + 1));
+    let differing: Vec<_> =
+        pairs.filter(|(_, (old, new))| old != new).take(ELEMENTS_MAX + 1).collect();
     let part = |&(place, (old, new)): &(usize, (&Item<'a>, &Item<'a>))| {
         (format!("{path}[{place}]"), old.value, new.value)
     };
@@ -92,7 +92,7 @@ fn differing_keys<'a>(
         field if is_name(field) => format!("{path}.{field}"),
         key => format!("{path}[{}]", brief(key, VALUE_CHARS / 2)),
     };
-    let mut unmatched = BTreeMap::from_iter(old.items.iter().map(|it| (it.key, it.value)));
+    let mut unmatched: BTreeMap<_, _> = old.items.iter().map(|it| (it.key, it.value)).collect();
     let mut parts = Vec::new();
     for item in &new.items {
         let before = unmatched.remove(&item.key).unwrap_or(ABSENT);
@@ -128,7 +128,7 @@ fn diff_lists(old: &Compound<'_>, new: &Compound<'_>) -> [Vec<String>; 2] {
 
 fn diff_sets(old: &Compound<'_>, new: &Compound<'_>) -> [Vec<String>; 2] {
     [(old, new), (new, old)].map(|(set, other)| {
-        let others = BTreeSet::from_iter(other.items.iter().map(|it| (it.key, it.value)));
+        let others: BTreeSet<_> = other.items.iter().map(|it| (it.key, it.value)).collect();
         let mut own = set.items.clone();
         own.retain(|it| !others.contains(&(it.key, it.value)));
         vec![unchanged(set.items.len() - own.len()), first_items(&own, VALUE_CHARS)]
@@ -154,7 +154,7 @@ mod tests {
             |(term, byte): &(u64, u8)| format!("Entry {{ term: {term}, command: [{byte}] }}");
         format!(
             "Log {{ base: 0, entries: [{}] }}",
-            Vec::from_iter(entries.iter().map(entry)).join(", ")
+            entries.iter().map(entry).collect::<Vec<_>>().join(", ")
         )
     }
 

@@ -275,7 +275,7 @@ impl StateHistory {
     /// ones up to `until`.
     pub fn plan(&self, needed: &BTreeSet<usize>, related: &[usize], until: Duration) -> Selection {
         let machine = |section: &Section| self.states[section.state].machine;
-        let suspects = BTreeSet::from_iter(needed.iter().map(|it| machine(&self.sections[*it])));
+        let suspects: BTreeSet<_> = needed.iter().map(|it| machine(&self.sections[*it])).collect();
         let mut selected = needed.clone();
         if !self.has_shown_state() {
             // The changes of a save are found by comparing it with the previous save, so record

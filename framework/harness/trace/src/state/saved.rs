@@ -10,7 +10,7 @@ pub(super) fn describe(raft_state: &[u8], snapshot_bytes: usize) -> Option<Strin
     if !values.iter().any(has_structure) {
         return None;
     }
-    let texts = Vec::from_iter(values.iter().map(ToString::to_string));
+    let texts: Vec<_> = values.iter().map(ToString::to_string).collect();
     let saved = match &texts[..] {
         [only] => only.clone(),
         several => format!("[{}]", several.join(", ")),

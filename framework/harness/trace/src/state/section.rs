@@ -51,7 +51,7 @@ impl Section {
 
     /// Whether it is known to have changed the state.
     pub fn has_changes(&self) -> bool {
-        1 < self.versions.len()
+        self.versions.len() > 1
     }
 
     /// The net changes of the section. The `source` of each is the last line that contributed to

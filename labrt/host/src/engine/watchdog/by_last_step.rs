@@ -31,7 +31,7 @@ impl Examiner for ByLastStep {
         let began = Instant::now();
         drop(io::stdout().lock());
         drop(io::stderr().lock());
-        FREE_LOCK_MAX < began.elapsed()
+        began.elapsed() > FREE_LOCK_MAX
     }
 
     fn examine(&self, why: Suspicion) {

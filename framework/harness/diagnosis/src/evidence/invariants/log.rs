@@ -182,7 +182,7 @@ impl<'a> FailedRun<'a> {
         let followers = servers.iter().filter(|it| **it != step.server);
         let acknowledged =
             followers.map(|it| requests.acknowledged(step.server, *it, step.term, at));
-        let mut held = Vec::from_iter(acknowledged.chain([u64::MAX]));
+        let mut held: Vec<_> = acknowledged.chain([u64::MAX]).collect();
         held.sort_unstable();
         let by_majority = held[(held.len() - 1) / 2];
         let confirmed = requests.confirmed(step.server, term, at);

@@ -132,7 +132,8 @@ impl FailedRun<'_> {
     /// Whether leaders have sent two different entries for one of these indexes.
     fn has_replaced(&self, group: GroupIndex, indexes: &RangeInclusive<u64>) -> bool {
         let range = (group, *indexes.start(), 0)..=(group, *indexes.end(), u64::MAX);
-        let sent = Vec::from_iter(self.trace.entries.range(range).map(|((_, index, _), _)| index));
+        let sent: Vec<_> =
+            self.trace.entries.range(range).map(|((_, index, _), _)| index).collect();
         sent.windows(2).any(|pair| pair[0] == pair[1])
     }
 

@@ -74,7 +74,7 @@ fn examine(heartbeat: &Heartbeat, engine: EngineAddress, why: Suspicion) {
             let place = Place::of(&addresses);
             let lives = heartbeat.pulse.count() != pulse
                 || place.is_in_std_io && matches!(why, Suspicion::Waits(_));
-            let can_be_named = !place.is_in_engine || NAME_TRIES_MAX < tries;
+            let can_be_named = !place.is_in_engine || tries > NAME_TRIES_MAX;
             if heartbeat.mailbox.has_overflowed() || can_be_named && !lives {
                 // SAFETY: the thread stands still, see `EngineAddress`.
                 let engine = (!place.is_in_engine).then(|| unsafe { &*engine.0 });

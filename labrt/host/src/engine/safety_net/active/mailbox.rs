@@ -161,7 +161,7 @@ mod tests {
         for (idle_ms, is_waited_for) in [(5, true), (20, false)] {
             let looks = Cell::new(0);
             let cpu_time = || Some(Duration::from_millis(looks.replace(looks.get() + 1) / idle_ms));
-            assert_eq!(wait(|| 50 < looks.get(), cpu_time, 10), is_waited_for, "{idle_ms} ms");
+            assert_eq!(wait(|| looks.get() > 50, cpu_time, 10), is_waited_for, "{idle_ms} ms");
         }
     }
 }

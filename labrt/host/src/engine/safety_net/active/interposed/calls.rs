@@ -35,7 +35,7 @@ pub(super) fn record(engine: &Engine, call: &'static str, instead: &'static str)
     framework(|| {
         let Some(watched) = watched::get() else { return false };
         let Ok(mut places) = watched.places.try_borrow_mut() else { return false };
-        if LOOKS_MAX <= places.looks {
+        if places.looks >= LOOKS_MAX {
             return true;
         }
         places.looks += 1;
