@@ -60,7 +60,7 @@
 //! # fn votes(_: &lab_harness::cluster::Lab) {}
 //! use lab_harness::rules::Breach;
 //!
-//! const TEST: Test = Test::new("my::votes", "one vote in a term", &["E5"], votes)
+//! const TEST: Test = Test::new("2H::votes", "one vote in a term", &["E5"], votes)
 //!     .failing_for(&[Breach::TWO_VOTES, Breach::VOTE_IN_OLD_TERM]);
 //! ```
 //!

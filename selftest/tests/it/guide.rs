@@ -106,3 +106,21 @@ fn rules_are_distinguished_from_other_words() {
     let named = rules_named("C4: 2C, Clock, C4x, R2D2, E12; (N1, Z3) C0 P");
     assert_eq!(named.into_iter().collect::<Vec<_>>(), ["C4", "E12", "N1"]);
 }
+
+/// Checks that the Rust listing of `page` with these `words` is in `source`, which is compiled.
+#[track_caller]
+fn assert_is_compiled(page: &str, words: &str, source: &str) {
+    let listings = page.split("```rust\n").skip(1).filter_map(|rest| rest.split("```").next());
+    let mut with_words = listings.filter(|listing| listing.contains(words));
+    let listing = with_words.next().expect("the page has the listing");
+    let code = source.replace("//! ", "").replace("//!", "");
+    assert!(code.contains(listing), "no compiled file has\n{listing}");
+}
+
+#[test]
+fn the_examples_of_scenarios_compile() {
+    let scenarios = include_str!("../../../tests/my_scenarios.rs");
+    assert_is_compiled(include_str!("../../../README.md"), "&Lab", scenarios);
+    let rustdoc = include_str!("../../../framework/harness/src/lib.rs");
+    assert_is_compiled(include_str!("../../../docs/instructor-guide.md"), "failing_for", rustdoc);
+}
