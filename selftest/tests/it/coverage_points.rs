@@ -108,7 +108,6 @@ fn assert_reaches(scenario: fn(&Lab), trials: u32, floors: &[(&[Circumstance], u
     let coverage = measure(scenario, trials);
     for (point, floor) in floors {
         let count = count(&coverage, point);
-        eprintln!("XX {count} {floor} {point:?}");
         assert!(*floor <= count, "{count} of {trials} trials reach {point:?}");
     }
 }
@@ -124,13 +123,13 @@ fn clusters_reach_the_rare_states_of_raft() {
         100,
         &[
             (&[Leads, LeadsAgain], 50),
-            (&[VoteRequest, Deposed], 3),
-            (&[OldReply, Stands], 2),
-            (&[OldReply, LeadsAgain], 2),
-            (&[Reply, LeadsWithoutCommit, UncommittedOfOldTerm], 15),
-            (&[Entries, UncommittedOfOldTerm], 25),
+            (&[VoteRequest, Deposed], 30),
+            (&[OldReply, Stands], 7),
+            (&[OldReply, LeadsAgain], 9),
+            (&[Reply, LeadsWithoutCommit, UncommittedOfOldTerm], 35),
+            (&[Entries, UncommittedOfOldTerm], 40),
             (&[OldRequest, Follows], 30),
-            (&[Entries, Installed], 5),
+            (&[Entries, Installed], 40),
             (&[Snapshot, UncommittedOfOldTerm], 15),
             (&[Restarted, RecentSnapshot], 40),
         ],
@@ -143,7 +142,7 @@ fn scripted_peers_reach_the_rare_states_of_a_follower() {
         scenario_of("2R::scripted_with_snapshots"),
         100,
         &[
-            (&[VoteRequest, Restarted], 20),
+            (&[VoteRequest, Restarted], 35),
             (&[OldRequest, Follows], 70),
             (&[Entries, Installed], 50),
         ],
@@ -156,7 +155,7 @@ fn clients_reach_the_rare_states_of_a_service() {
         scenario_of("3R::faults"),
         100,
         &[
-            (&[LeadsAgain, Uncommitted, Writers], 2),
+            (&[LeadsAgain, Uncommitted, Writers], 25),
             (&[ClientRequest, LeadsInVain], 20),
             (&[RepeatedRequest, Leads], 8),
         ],
