@@ -91,7 +91,7 @@ fn every_rule_has_its_place() {
 fn no_source_names_a_rule_that_the_guide_does_not_have() {
     let explained: BTreeSet<String> = explained().into_iter().collect();
     let solution = lab_record::places::STUDENT_CRATES;
-    let framework = ["handout", "labapi/src", "harness", "tests", "selftest/extended"];
+    let framework = ["handout", "labapi/src", "framework/harness", "tests", "selftest/extended"];
     for folder in solution.into_iter().chain(framework) {
         for (path, text) in sources(folder) {
             let named = rules_named(&text);
