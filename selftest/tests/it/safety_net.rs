@@ -97,5 +97,5 @@ fn a_stack_overflow_is_named() {
     let text = last_output(|| {
         run::<StandsAgainForEver>();
     });
-    assert_stopped(&text, "stack overflow", "stand_for_election");
+    assert_stopped(&text, "stack overflow", "start_election");
 }
