@@ -5,6 +5,8 @@ use std::fs;
 use std::path::Path;
 use std::process::Command;
 
+use tempfile::TempDir;
+
 use crate::common::run;
 use crate::handout::{CRATES, files, handout, handout_with, project};
 use crate::release_files::Release;
@@ -40,13 +42,8 @@ fn an_update_adds_a_stage_and_never_touches_the_crates_of_a_student() {
         fs::write(student.join(name), "work of weeks").expect("a file");
     }
     fs::remove_file(student.join("raft/src/apply.rs")).expect("a skeleton");
-    // Older hand-outs have neither the crate `log` nor these settings.
-    let manifest = fs::read_to_string(student.join("kvraft/Cargo.toml")).expect("a manifest");
-    let older = manifest.replace("log.workspace = true\n", "");
-    assert_ne!(older, manifest);
-    fs::write(student.join("kvraft/Cargo.toml"), &older).expect("a file");
     fs::remove_dir_all(student.join("kvraft/.cargo")).expect("the settings");
-    fs::remove_dir_all(student.join("kvsrv")).expect("a crate that older hand-outs lack");
+    fs::remove_dir_all(student.join("kvsrv")).expect("a crate");
 
     assert_eq!(handout_with(project(), course, &["2B", "--update"]).code, 0);
     let output = handout_with(course, student, &["--update", "--overwrite"]);
@@ -58,7 +55,6 @@ fn an_update_adds_a_stage_and_never_touches_the_crates_of_a_student() {
     {
         assert_eq!(read(name), Some(fs::read_to_string(course.join(name)).expect(name)));
     }
-    assert_eq!(read(".before-update/1/kvraft/Cargo.toml"), Some(older));
     for name in own.iter().chain(&[".before-update/1/labrt/src/lib.rs"]) {
         assert_eq!(read(name).as_deref(), Some("work of weeks"), "{name}");
     }
@@ -76,88 +72,78 @@ fn is_of_student(path: &str) -> bool {
         && !path.ends_with(".cargo/config.toml")
 }
 
+fn unpack(archive: &Path) -> TempDir {
+    let folder = tempfile::tempdir().expect("a folder");
+    let mut tar = Command::new("tar");
+    tar.arg("-xf").arg(archive).current_dir(&folder);
+    assert_eq!(run(tar).code, 0, "{}", archive.display());
+    folder
+}
+
 #[test]
-fn the_hand_out_of_each_release_becomes_a_present_one() {
-    let mut releases =
-        Vec::from_iter(Release::versions().into_iter().map(|it| (Release::unpack(&it), it)));
-    releases.retain(|(files, _)| files.path("handout.tar.gz").exists());
-    assert!(7 <= releases.len(), "only {} releases have a hand-out", releases.len());
-    for (files, release) in releases {
-        let archive = files.path("handout.tar.gz");
-        let [old, fresh] = [(); 2].map(|()| tempfile::tempdir().expect("a folder"));
-        let old = old.path();
-        let fresh = fresh.path();
-        let mut tar = Command::new("tar");
-        tar.arg("-xf").arg(&archive).current_dir(old);
-        assert_eq!(run(tar).code, 0);
-        let own =
-            ["docs/my-notes.md", "framework/notes.md", "grader/notes.md", "tests/tests/my.rs"];
-        // An update removes the framework's former folder, if the release had it there.
-        let in_former_folder = old.join("harness").exists().then_some("harness/src/mine.rs");
-        for name in own.into_iter().chain(["raft/src/mine.rs"]).chain(in_former_folder) {
-            fs::create_dir_all(old.join(name).parent().expect("a folder")).expect("a folder");
-            fs::write(old.join(name), "//! Work of weeks.\n").expect("a file");
+fn a_hand_out_from_before_0_9_0_is_refused_and_stays_as_it_is() {
+    for release in ["0.1.0", "0.8.0"] {
+        let old = unpack(&Release::unpack(release).path("handout.tar.gz"));
+        let before = contents(old.path());
+        let output = handout_with(project(), old.path(), &["--update", "--overwrite"]);
+        assert_eq!(output.code, 3, "{release}: {}", output.err);
+        for message in ["older than release 0.9.0", "a fresh hand-out; copy"] {
+            assert!(output.err.contains(message), "{release}: {}", output.err);
         }
-        let before = contents(old);
-        let stage = fs::read_to_string(old.join(".stage")).unwrap_or_default();
-        let stage = Vec::from_iter(stage.split_whitespace());
-        assert_eq!(handout_with(project(), fresh, &stage).code, 0);
-
-        let output = handout_with(fresh, old, &["--update", "--overwrite"]);
-        assert!(
-            output.code == 0 && !output.err.contains("out of date"),
-            "{release}: {}",
-            output.err
-        );
-        assert!(!output.err.contains("your own"), "{release}: {}", output.err);
-
-        let mut after = contents(old);
-        for (path, bytes) in &before {
-            let kept = after.get(&format!(".before-update/1/{path}"));
-            let stays = bytes.starts_with(b"//! Work of weeks") && is_of_student(path);
-            let is_there = after.get(path) == Some(bytes) || (!stays && kept == Some(bytes));
-            assert!(is_there, "{release}: {path} is lost");
-        }
-        own.iter().for_each(|name| assert!(after.remove(*name).is_some(), "{release}: {name}"));
-        let mut expected = contents(fresh);
-        for all in [&mut after, &mut expected] {
-            // The lock file depends on the student's manifests.
-            all.retain(|path, _| !is_of_student(path) && path != "Cargo.lock");
-            all.retain(|path, _| !path.starts_with(".before-update/"));
-            // The record lists only the skeletons that the hand-out has really got.
-            assert!(all.remove("framework/handed-out.txt").is_some(), "{release}");
-        }
-        let differs = |path: &&String| after.get(*path) != expected.get(*path);
-        let others = Vec::from_iter(after.keys().chain(expected.keys()).filter(differs));
-        assert!(others.is_empty(), "{release} differs from a fresh hand-out in {others:?}");
-        assert!(!old.join("harness").exists(), "{release}: an empty folder is left");
-
-        let mut cargo = Command::new(env!("CARGO"));
-        cargo.args(["tree", "--offline", "--locked"]).current_dir(old);
-        let output = run(cargo);
-        // Another test may hold cargo's lock.
-        let warnings = Vec::from_iter(output.err.lines().filter(|it| !it.contains("Blocking")));
-        assert_eq!((output.code, warnings), (0, Vec::new()), "{release}");
+        assert!(contents(old.path()) == before, "{release}: a refused update changes nothing");
     }
+}
+
+/// The archive is the hand-out of part 2A. Its framework and its pages are emptied.
+#[test]
+fn a_hand_out_of_0_9_0_becomes_a_present_one() {
+    let old = unpack(&project().join("framework/grader/tests/fixtures/handout-0.9.0.tar.gz"));
+    let old = old.path();
+    let fresh = tempfile::tempdir().expect("a folder");
+    let fresh = fresh.path();
+    let own = ["docs/my-notes.md", "framework/notes.md", "harness/src/lib.rs", "tests/tests/my.rs"];
+    for name in own.into_iter().chain(["raft/src/mine.rs"]) {
+        fs::create_dir_all(old.join(name).parent().expect("a folder")).expect("a folder");
+        fs::write(old.join(name), "//! Work of weeks.\n").expect("a file");
+    }
+    let before = contents(old);
+    assert_eq!(handout_with(project(), fresh, &["2A"]).code, 0);
+
+    let output = handout_with(fresh, old, &["--update"]);
+    assert!(output.code == 0 && !output.err.contains("out of date"), "{}", output.err);
+    assert!(!output.err.contains("your own"), "{}", output.err);
+
+    let mut after = contents(old);
+    for (path, bytes) in &before {
+        let kept = after.get(&format!(".before-update/1/{path}"));
+        let stays = bytes.starts_with(b"//! Work of weeks") && is_of_student(path);
+        let is_there = after.get(path) == Some(bytes) || (!stays && kept == Some(bytes));
+        assert!(is_there, "{path} is lost");
+    }
+    own.iter().for_each(|name| assert!(after.remove(*name).is_some(), "{name}"));
+    let mut expected = contents(fresh);
+    for all in [&mut after, &mut expected] {
+        // The lock file depends on the student's manifests.
+        all.retain(|path, _| !is_of_student(path) && path != "Cargo.lock");
+        all.retain(|path, _| !path.starts_with(".before-update/"));
+        // The record lists only the skeletons that the hand-out has really got.
+        assert!(all.remove("framework/handed-out.txt").is_some());
+    }
+    let differs = |path: &&String| after.get(*path) != expected.get(*path);
+    let others = Vec::from_iter(after.keys().chain(expected.keys()).filter(differs));
+    assert!(others.is_empty(), "it differs from a fresh hand-out in {others:?}");
+
+    let mut cargo = Command::new(env!("CARGO"));
+    cargo.args(["tree", "--offline", "--locked"]).current_dir(old);
+    let output = run(cargo);
+    // Another test may hold cargo's lock.
+    let warnings = Vec::from_iter(output.err.lines().filter(|it| !it.contains("Blocking")));
+    assert_eq!((output.code, warnings), (0, Vec::new()));
 }
 
 pub(crate) fn contents(folder: &Path) -> BTreeMap<String, Vec<u8>> {
     let with_bytes = |path: String| (path.clone(), fs::read(folder.join(path)).expect("a file"));
     files(folder).into_iter().map(with_bytes).collect()
-}
-
-#[test]
-fn a_student_may_use_the_names_that_the_lab_has_given_up() {
-    let folder = tempfile::tempdir().expect("a folder");
-    assert_eq!(handout(project(), folder.path()).code, 0);
-    let own = ["CHANGELOG.md", "harness/src/lib.rs"].map(|name| folder.path().join(name));
-    fs::create_dir_all(folder.path().join("harness/src")).expect("a folder");
-    own.iter().for_each(|file| fs::write(file, "mine").expect("a file"));
-
-    let output = handout_with(project(), folder.path(), &["--update"]);
-
-    assert!(output.err.contains(" 0 files changed"), "{}", output.err);
-    assert!(own.iter().all(|file| file.exists()) && !folder.path().join(".before-update").exists());
 }
 
 #[test]
@@ -174,15 +160,14 @@ fn an_update_says_if_cargo_cannot_refresh_the_lock_file() {
 }
 
 #[test]
-fn an_update_names_new_parts_other_points_and_names_that_become_ambiguous() {
+fn an_update_names_new_parts_and_other_points() {
     let folder = tempfile::tempdir().expect("a folder");
     let old = folder.path();
     assert_eq!(handout(project(), old).code, 0);
     let output = handout_with(project(), old, &["--update"]);
     assert_eq!(output.err.lines().count(), 1, "nothing has changed\n{}", output.err);
 
-    // Make this look like an edited hand-out of a release without lab 1, `watch!` and
-    // `confirm_read`.
+    // Make this look like an edited hand-out of a release without lab 1.
     let path = old.join("tests/grading.toml");
     let mut points: toml::Table = fs::read_to_string(&path).expect("points").parse().expect("TOML");
     points["part"].as_table_mut().expect("parts").retain(|name, _| !name.starts_with('1'));
@@ -190,16 +175,6 @@ fn an_update_names_new_parts_other_points_and_names_that_become_ambiguous() {
     points["runs"]["virtual"] = 3.into();
     fs::write(&path, points.to_string()).expect("a file");
     fs::remove_dir_all(old.join("kvsrv")).expect("a crate");
-    fs::remove_file(old.join("labrt/src/watch.rs")).expect("a source");
-    fs::write(old.join("labapi/src/raft.rs"), "fn transfer_leadership();").expect("a source");
-    for (file, text) in [
-        ("methods.rs", "fn confirm_read() {}\nfn transfer_leadership() {}\n"),
-        ("macros.rs", "use labrt::*;\nmacro_rules! watch { () => {}; }\n"),
-        ("globs.rs", "use labrt::*;\nfn f() { watch!() }\n"),
-        ("by_name.rs", "use labrt::thread;\nfn f() { watch!() }\n"),
-    ] {
-        fs::write(old.join("raft/src").join(file), text).expect("a file");
-    }
 
     let output = handout_with(project(), old, &["--update", "--overwrite"]);
     let kept = old.join(".before-update/1/tests/grading.toml");
@@ -209,12 +184,9 @@ fn an_update_names_new_parts_other_points_and_names_that_become_ambiguous() {
         "part 2A now has 15 points, and had 30\n",
         "runs.virtual from 3 to 10\n",
         &format!("is replaced; if it had edits, they are now only in `{}`", kept.display()),
-        "labrt now has a `watch` too, and raft/src/globs.rs imports `labrt::*`",
-        "now has a `confirm_read` too; rename the one in raft/src/methods.rs",
     ] {
         assert!(output.err.contains(message), "`{message}` is not in\n{}", output.err);
     }
-    assert_eq!(output.err.matches("now has a `").count(), 2, "{}", output.err);
     assert_eq!(fs::read_to_string(kept).ok(), Some(points.to_string()));
 }
 

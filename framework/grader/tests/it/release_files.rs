@@ -15,13 +15,6 @@ fn archives() -> PathBuf {
 }
 
 impl Release {
-    /// The versions that have an archive.
-    pub(crate) fn versions() -> Vec<String> {
-        let entries = fs::read_dir(archives()).expect("the releases").flatten();
-        let names = entries.filter_map(|entry| entry.file_name().into_string().ok());
-        names.filter_map(|name| name.strip_suffix(".tar.gz").map(str::to_owned)).collect()
-    }
-
     pub(crate) fn unpack(version: &str) -> Self {
         let folder = tempfile::tempdir().expect("a folder");
         let archive = archives().join(format!("{version}.tar.gz"));

@@ -17,37 +17,11 @@ const SETTINGS: [&str; 6] =
     [CARGO_SETTINGS, ".devcontainer", ".gitignore", ".ignore", ".vscode", own_scenarios::FILE];
 /// The file that names the runner of `cargo test`, in the hand-out and in each of the students' crates.
 pub(super) const CARGO_SETTINGS: &str = ".cargo/config.toml";
-/// Paths that hand-outs had up to release 0.7.0. In a later hand-out, such a file is the student's
-/// own.
-const RETIRED: &[&str] = &[
-    "CHANGELOG.md",
-    "docs/battery-4.md",
-    "docs/debugging.md",
-    "docs/decisions.md",
-    "docs/design/lateness.md",
-    "docs/results.md",
-    "docs/stability.md",
-    "docs/submissions.md",
-    "grader/Cargo.toml",
-    "grader/build.rs",
-    "grader/help",
-    "grader/mutants",
-    "grader/src",
-    "harness",
-    "serve/Cargo.toml",
-    "serve/page",
-    "serve/src",
-    "serve/tests",
-    "tests/crates",
-    "tests/mutants",
-    "tests/picture",
-    "tests/record",
-];
 
 pub(super) struct Changes<'a> {
     new: &'a Path,
     folder: &'a Path,
-    pub(super) old_record: Record,
+    old_record: Record,
     /// The record that the hand-out gets.
     pub(super) record: Record,
     /// The files to add, replace or remove.
@@ -96,9 +70,7 @@ impl<'a> Changes<'a> {
         let Changes { new, folder, .. } = *self;
         let mut paths = BTreeSet::from_iter(paths_below(new, new));
         paths.extend(self.old_record.paths().cloned());
-        let retired = if folder.join("framework").is_dir() { &[] } else { RETIRED };
-        let others = retired.iter().chain(&[STAGE_FILE]).map(|&place| place.to_owned());
-        for place in files::framework().chain(others) {
+        for place in files::framework().chain([STAGE_FILE.to_owned()]) {
             paths.extend(paths_below(folder, &folder.join(place)));
         }
         paths.remove(Path::new(lock_file::NAME));
@@ -151,7 +123,7 @@ impl<'a> Changes<'a> {
         // or a later update would replace it.
         let is_skeleton = is_project(source) || skeletons::is_untouched(krate, source);
         let is_there = folder.join(krate).exists();
-        if is_skeleton && is_there && !self.old_record.is_empty() {
+        if is_skeleton && is_there {
             let skeletons = skeletons::compare(krate, new, folder, &self.old_record);
             self.changed.extend(skeletons.changed);
             self.held_back.extend(skeletons.held_back);

@@ -3,7 +3,6 @@
 mod additions;
 mod changes;
 mod check;
-mod crate_manifest;
 mod deadlines;
 mod files;
 mod lock_file;
@@ -28,6 +27,7 @@ use crate::error::GradeError;
 use crate::exit_code;
 use crate::lab::points;
 use crate::support::print::remark;
+use record::Record;
 use stage::Stage;
 use update::Edits;
 
@@ -86,6 +86,16 @@ fn update_from(
             folder.display()
         );
         return Err(GradeError::usage(why, "NEW/grade.sh handout OLD --update"));
+    }
+    if Record::read(folder).is_empty() {
+        let why = format!(
+            "`{}` cannot be updated: it is older than release 0.9.0, or has lost its `{}`",
+            folder.display(),
+            record::FILE
+        );
+        let instead =
+            "the lab in a fresh hand-out; copy the folder `src` of each of your crates into it";
+        return Err(GradeError::usage(why, instead));
     }
     let new = tempfile::tempdir().map_err(GradeError::not_written(std::env::temp_dir()))?;
     if is_project(source) || !parts.is_empty() {

@@ -8,9 +8,7 @@ use lab_record::places::is_project;
 
 use super::additions::SKELETONS;
 use super::changes::{CARGO_SETTINGS, Changes};
-use super::{crate_manifest, lock_file, new_points};
-use crate::build::compat::{log_crate, new_names};
-use crate::build::workspace::sources_in;
+use super::{lock_file, new_points};
 use crate::error::GradeError;
 use crate::lab::{points, student_crates};
 use crate::reports::counted;
@@ -19,7 +17,7 @@ use crate::support::print::{remark, some_of};
 
 /// The folder in the hand-out with the backups of each update.
 const KEPT: &str = ".before-update";
-/// How many edited files an error names. Without a record, all files of a hand-out may be among them.
+/// How many edited files an error names.
 const NAMED_MAX: usize = 50;
 
 /// How an update treats the edited files that it must replace or remove.
@@ -43,7 +41,7 @@ pub(super) fn update(
     let all_kept = folder.join(KEPT);
     let kept = all_kept.join((last_number_in(&all_kept) + 1).to_string());
     let news = news(new, folder, &kept);
-    // Removals come first, so that an interrupted update still finds the retired files.
+    // Removals come first, so that an interrupted update still finds the files to remove.
     changes.changed.sort_by_key(|path| new.join(path).exists());
     for path in &changes.changed {
         let from = new.join(path);
@@ -60,9 +58,7 @@ pub(super) fn update(
         }
     }
     changes.record.write(folder)?;
-    let mut count = changes.changed.len();
-    count += update_manifests(folder, &kept)?;
-    count += update_lock_file(source, new, folder, &kept)?;
+    let count = changes.changed.len() + update_lock_file(source, new, folder, &kept)?;
     remark!("handout {} changed in {}", counted(count, "file"), folder.display());
     news.iter().for_each(|line| remark!("{line}"));
     if kept.exists() {
@@ -78,9 +74,6 @@ fn refusal(source: &Path, folder: &Path, changes: &Changes<'_>) -> GradeError {
         "the update would replace or remove these files in `{}`, and you have edited or added them",
         folder.display()
     );
-    if changes.old_record.is_empty() {
-        why.push_str("; or they are only outdated, which a hand-out before 0.9.0 does not record");
-    }
     for name in names(&changes.edited).iter().take(NAMED_MAX) {
         why.push_str(&format!("\n  {name}"));
     }
@@ -170,40 +163,10 @@ fn news(new: &Path, folder: &Path, kept: &Path) -> Vec<String> {
     let [before, after] =
         [folder, new].map(|root| fs::read_to_string(root.join(points::FILE)).unwrap_or_default());
     let mut lines = new_points::describe(&before, &after, &kept.join(points::FILE));
-    if !folder.join("framework").is_dir() {
-        lines.push("moves   the grader and the harness into `framework/`".to_owned());
-    }
     for krate in student_crates::names() {
         if new.join(krate).exists() && !folder.join(krate).exists() {
             lines.push(format!("adds    the crate `{krate}`"));
         }
     }
-    lines.extend(new_names::clashes(new, folder));
     lines
-}
-
-/// Updates the manifests of the students' crates. Returns the number of changed files.
-fn update_manifests(folder: &Path, kept: &Path) -> Result<usize, GradeError> {
-    let sources = sources_in(folder).unwrap_or_default();
-    let mut count = 0;
-    for krate in student_crates::names() {
-        let manifest = Path::new(krate).join("Cargo.toml");
-        let old = fs::read_to_string(folder.join(&manifest)).unwrap_or_default();
-        let ambiguous = log_crate::ambiguous_file(&sources, krate);
-        if let Some(file) = &ambiguous
-            && log_crate::added_to(&old).is_some()
-        {
-            remark!(
-                "note    `{krate}` does not get the crate `log`, because `use log::` in {file} would be \
-                 ambiguous; to get it, write `use crate::log::` there, and update again"
-            );
-        }
-        let new = crate_manifest::updated(&old, ambiguous.is_none());
-        if new != old {
-            move_to(&folder.join(&manifest), &kept.join(&manifest))?;
-            write_bytes(new.as_bytes(), &folder.join(&manifest))?;
-            count += 1;
-        }
-    }
-    Ok(count)
 }
