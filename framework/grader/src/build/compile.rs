@@ -187,8 +187,6 @@ pub(crate) struct Diagnosis {
     pub(crate) short: String,
     pub(crate) full: String,
     pub(crate) crates: BTreeSet<String>,
-    /// The names that the compiler calls ambiguous, as pairs of crate and name.
-    pub(super) ambiguous: BTreeSet<(String, String)>,
     /// Whether the compiler was stopped at its limit of CPU time.
     pub(super) is_out_of_time: bool,
 }
@@ -208,7 +206,6 @@ impl Diagnosis {
             full.push_str("\n(cut here; the rest is similar)\n");
         }
         let crates = built.errors.iter().map(|error| error.package.clone()).collect();
-        let ambiguous = built.errors.iter().filter_map(CodeError::ambiguous_name).collect();
         let short = if let RunEnd::AtLimit(limit) = &ended.end {
             format!("the compiler was stopped at its limit of {}", limit.name())
         } else if built.errors.is_empty() {
@@ -217,7 +214,7 @@ impl Diagnosis {
             counted(built.errors.len()) + &foreign_crate(&built.errors) + &places(&built.errors)
         };
         let is_out_of_time = matches!(ended.end, RunEnd::AtLimit(Limit::Cpu { .. }));
-        Diagnosis { short: clean(&short), full, crates, ambiguous, is_out_of_time }
+        Diagnosis { short: clean(&short), full, crates, is_out_of_time }
     }
 
     /// The same diagnosis, with `why` in place of the compiler's messages.
@@ -231,13 +228,7 @@ impl Diagnosis {
         let first = why.lines().next().unwrap_or_default();
         let cause = "the reference was built right before, so these sources are the cause";
         let short = format!("{first}\n{cause}");
-        Diagnosis {
-            short,
-            full: why,
-            crates: BTreeSet::new(),
-            ambiguous: BTreeSet::new(),
-            is_out_of_time: false,
-        }
+        Diagnosis { short, full: why, crates: BTreeSet::new(), is_out_of_time: false }
     }
 }
 
@@ -294,13 +285,6 @@ impl CargoReport {
 }
 
 impl CodeError {
-    /// The crate and the name, if this error is about an ambiguous name.
-    fn ambiguous_name(&self) -> Option<(String, String)> {
-        let name = self.text.strip_prefix('`')?.strip_suffix("` is ambiguous")?;
-        let is_name = name.chars().all(|it| it.is_alphanumeric() || it == '_');
-        is_name.then(|| (self.package.clone(), name.to_owned()))
-    }
-
     /// Converts a compiler message. Returns `None` for a warning, and for the last message, which
     /// only counts the errors.
     fn of(CompilerMessage { package_id, message, .. }: CompilerMessage) -> Option<Self> {

@@ -5,7 +5,6 @@ pub(crate) mod arguments;
 mod bans;
 pub(crate) mod base;
 pub(crate) mod binding;
-pub(crate) mod compat;
 pub(crate) mod compile;
 pub(crate) mod extended;
 mod foreign;

@@ -3,12 +3,9 @@
 use std::path::{Path, PathBuf};
 use std::{fs, io};
 
-use lab_bans::{Forbidden, find_hole};
+use lab_bans::{Forbidden, find_hole, find_log_level};
 
 use super::arguments::Optimisation;
-use super::compat::own_names::OwnNames;
-use super::compat::rewrite::{Rewrite, Rewritten};
-use super::compat::{log_crate, own_methods};
 use super::hidden::{self, HiddenTests};
 use super::shared::LINE_TABLES;
 use super::{foreign, statics};
@@ -43,7 +40,6 @@ pub(crate) struct Built {
     pub(crate) battery: PathBuf,
     /// The crates that do not compile, each with the reason.
     pub(crate) left_out: Vec<(&'static str, Diagnosis)>,
-    pub(crate) rewrites: Vec<Rewrite>,
 }
 
 impl Framework {
@@ -71,7 +67,7 @@ impl Framework {
         self.hidden = Some(HiddenTests::read(folder)?);
         remark!("build   the hidden tests");
         let why = match self.build_whole(sources, task) {
-            Ok((battery, _)) => {
+            Ok(battery) => {
                 self.battery = battery;
                 return Ok(());
             }
@@ -102,13 +98,12 @@ impl Framework {
         sources: &Sources,
         task: BuildTask<'_>,
     ) -> Result<Built, NotBuilt> {
-        let build =
-            |sources: &Sources| own_methods::build(sources, |it| self.build_whole(it, task));
+        let build = |sources: &Sources| self.build_whole(sources, task);
         let mut kept = self.only_needed(sources);
         let mut left_out = Vec::new();
         loop {
             match build(&kept) {
-                Ok((battery, rewrites)) => return Ok(Built { battery, left_out, rewrites }),
+                Ok(battery) => return Ok(Built { battery, left_out }),
                 Err(NotBuilt::DoesNotCompile(why)) => {
                     let (broken, why) = match broken_service(&kept, why, build) {
                         // No service is the cause, so blame Raft. Lab 1 can still be graded without
@@ -137,7 +132,7 @@ impl Framework {
         &self,
         sources: &Sources,
         task: BuildTask<'_>,
-    ) -> Result<Rewritten<PathBuf>, NotBuilt> {
+    ) -> Result<PathBuf, NotBuilt> {
         match self.build_fairly(sources, task) {
             // The optimiser removes statics and calls that have no effect, and those are allowed.
             // So only a fully optimised build can refuse a submission.
@@ -153,11 +148,7 @@ impl Framework {
     /// Some sources crash the compiler, or keep it busy. A slow or broken
     /// machine looks the same. So this function builds the reference between two tries that fail. If
     /// that works, and takes a fraction of the limits, the sources are the cause.
-    fn build_fairly(
-        &self,
-        sources: &Sources,
-        task: BuildTask<'_>,
-    ) -> Result<Rewritten<PathBuf>, NotBuilt> {
+    fn build_fairly(&self, sources: &Sources, task: BuildTask<'_>) -> Result<PathBuf, NotBuilt> {
         let limits = self.limits();
         let first = self.build_once(sources, task, limits);
         let is_out_of_time = match &first {
@@ -202,14 +193,10 @@ impl Framework {
         sources: &Sources,
         BuildTask { home, runner, optimisation }: BuildTask<'_>,
         limits: Limits,
-    ) -> Result<Rewritten<PathBuf>, NotBuilt> {
+    ) -> Result<PathBuf, NotBuilt> {
         let folder = self.copy(sources)?;
         let folder = folder.path();
-        let mut own_names = OwnNames::new(sources, folder);
-        let build =
-            || own_names.build(|| self.build(sources, folder, runner, optimisation, limits));
-        let (battery, mut rewrites) = match log_crate::build_with_or_without(build, sources, folder)
-        {
+        let battery = match self.build(sources, folder, runner, optimisation, limits) {
             Err(NotBuilt::DoesNotCompile(why)) => {
                 return Err(hide_foreign_code(&why, sources, folder)?);
             }
@@ -228,8 +215,7 @@ impl Framework {
             copy(&line_tables, &to.with_extension(LINE_TABLES))?;
         }
         set_mode(&to, 0o755)?;
-        rewrites.extend(own_names.into_rewrites());
-        Ok((to, rewrites))
+        Ok(to)
     }
 }
 
@@ -238,7 +224,7 @@ impl Framework {
 fn broken_service(
     sources: &Sources,
     why: Diagnosis,
-    build: impl Fn(&Sources) -> Result<Rewritten<PathBuf>, NotBuilt>,
+    build: impl Fn(&Sources) -> Result<PathBuf, NotBuilt>,
 ) -> Result<(&'static str, Diagnosis), NotBuilt> {
     let services: Vec<_> = student_crates::services().filter(|it| sources.has_crate(it)).collect();
     let Some((last, others)) = services.split_last() else {
@@ -267,6 +253,7 @@ fn broken_service(
 fn objections(battery: &Battery, sources: &Sources, root: &Path) -> io::Result<String> {
     let mut lines: Vec<String> =
         sources.files.iter().filter_map(|(name, text)| find_hole(name, text)).collect();
+    lines.extend(find_log_level(sources.files.iter().map(|(name, text)| (&**name, &**text))));
     let mut forbidden = statics::find(&battery.object)?.forbidden;
     for library in &battery.libraries {
         let found = statics::find(&library.path)?;

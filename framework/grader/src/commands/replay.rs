@@ -246,10 +246,7 @@ fn build_in_sandbox(
     match framework.build_what_compiles(sources, task) {
         Ok(built) => match built.left_out.iter().find(|(name, _)| grading.needs(&run.test, name)) {
             Some((_, why)) => Err(not_built(&why.short)),
-            None => {
-                built.rewrites.iter().for_each(|rewrite| remark!("note    {rewrite}"));
-                Ok((runner, built.battery))
-            }
+            None => Ok((runner, built.battery)),
         },
         Err(NotBuilt::DoesNotCompile(why)) => Err(not_built(&why.short)),
         Err(NotBuilt::Refused(why)) => Err(not_built(&clean(&why))),

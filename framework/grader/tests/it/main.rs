@@ -46,7 +46,6 @@ mod release_files;
 mod releases;
 mod replay;
 mod results;
-mod rewrites;
 mod roster;
 mod sandbox;
 mod scale;

@@ -8,7 +8,6 @@ use std::sync::Arc;
 use std::time::Instant;
 
 use super::setting::{Setting, Taken};
-use crate::build::compat::rewrite::Rewrite;
 use crate::build::compile::Diagnosis;
 use crate::build::submission::Built;
 use crate::build::workspace::NotBuilt;
@@ -24,7 +23,7 @@ use crate::sandbox::Sandbox;
 use crate::students::intake::Sources;
 use crate::support::files::remove;
 use crate::support::interrupt::interrupted;
-use reuse::{open_log, remove_files_of_old_code, reusable_runs, rewrites_in, set_rewrites};
+use reuse::{open_log, remove_files_of_old_code, reusable_runs};
 
 /// How fast the battery of a submission runs.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -134,7 +133,7 @@ impl Submission {
             }
             None => open.clear(),
         }
-        let mut head = Head {
+        let head = Head {
             report: Some(report.clone()),
             planned: open.clone(),
             sources: report.sources.clone(),
@@ -142,7 +141,7 @@ impl Submission {
         };
         let place = Workplace::new(ledger, &entry.name, &head)?;
         let folder = place.folder.clone();
-        let (log, logged_head, earlier) = open_log(&folder, &mut head, report)?;
+        let (log, logged_head, earlier) = open_log(&folder, &head)?;
         if earlier.is_empty() {
             remove_files_of_old_code(&folder);
         }
@@ -183,9 +182,6 @@ impl Submission {
         let Some((other, runs)) = reusable_runs(folder, head) else { return };
         if self.open.is_empty() || other.sources != head.sources {
             return;
-        }
-        if set_rewrites(&mut self.report, rewrites_in(&other)) {
-            self.write_head();
         }
         for run in runs {
             if run.verdict.counts() && self.open.contains(&run.run()) {
@@ -229,14 +225,11 @@ impl Submission {
     /// Records the result of building the submission.
     pub(crate) fn built(&mut self, result: Result<Built, NotBuilt>, grading: &Grading) {
         match result {
-            Ok(Built { battery, left_out, rewrites }) => {
+            Ok(Built { battery, left_out }) => {
                 self.battery = Some(battery);
                 self.expect_pictures();
                 if !left_out.is_empty() {
                     self.leave_out(&left_out, grading);
-                }
-                if set_rewrites(&mut self.report, rewrites.iter().map(Rewrite::to_string)) {
-                    self.write_head();
                 }
             }
             Err(NotBuilt::DoesNotCompile(why)) => {

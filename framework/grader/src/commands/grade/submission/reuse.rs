@@ -2,9 +2,8 @@
 
 use std::path::Path;
 
-use crate::build::compat::rewrite::Rewrite;
 use crate::error::GradeError;
-use crate::results::{self, Head, Log, PICTURES, Report, SOURCES};
+use crate::results::{self, Head, Log, PICTURES, SOURCES};
 use crate::run::report::RunReport;
 
 /// Removes the files from a submission's earlier results that the new results might not overwrite.
@@ -15,19 +14,12 @@ pub(super) fn remove_files_of_old_code(folder: &Path) {
     let _ = std::fs::remove_dir_all(folder.join(SOURCES));
 }
 
-/// Opens the log in `folder`, and returns it with its head and the runs that can be reused. Copies
-/// the log's remarks about compatibility rewrites into `head` and `report`.
+/// Opens the log in `folder`, and returns it with its head and the runs that can be reused.
 pub(super) fn open_log(
     folder: &Path,
-    head: &mut Head,
-    report: &mut Report,
+    head: &Head,
 ) -> Result<(Log, Head, Vec<RunReport>), GradeError> {
-    let known = reusable_runs(folder, head);
-    // If the log has all runs, nothing is built, so the remarks about rewrites must come from the
-    // log.
-    set_rewrites(report, known.iter().flat_map(|(known, _)| rewrites_in(known)));
-    head.report = Some(report.clone());
-    match known {
+    match reusable_runs(folder, head) {
         Some((known, runs)) => Ok((Log::open_for_append(folder)?, known, runs)),
         None => Ok((Log::replace(folder, head.clone())?, head.clone(), Vec::new())),
     }
@@ -44,17 +36,4 @@ pub(super) fn reusable_runs(folder: &Path, head: &Head) -> Option<(Head, Vec<Run
     let known = known.ok()?;
     let is_of_runs = known.report.as_ref().is_some_and(|it| it.status.is_of_runs());
     (is_of_runs && known.has_same_runs(head)).then_some((known, runs))
-}
-
-pub(super) fn rewrites_in(head: &Head) -> impl Iterator<Item = String> {
-    let remarks = head.report.iter().flat_map(|report| &report.remarks);
-    remarks.filter(|it| Rewrite::is_remark(it)).cloned()
-}
-
-/// Replaces the remarks about rewrites. Returns whether that has changed the report.
-pub(super) fn set_rewrites(report: &mut Report, rewrites: impl Iterator<Item = String>) -> bool {
-    let before = report.remarks.clone();
-    report.remarks.retain(|remark| !Rewrite::is_remark(remark));
-    report.remarks.extend(rewrites);
-    report.remarks != before
 }
