@@ -14,8 +14,8 @@ without_battery_flags() {
             continue
         fi
         case $word in
-        --clock | --seed | --trials | --edition | --evidence) has_battery_flags=yes is_value=yes ;;
-        --clock=* | --seed=* | --trials=* | --edition=* | --evidence=* | --in-process) has_battery_flags=yes ;;
+        --clock | --seed | --trials) has_battery_flags=yes is_value=yes ;;
+        --clock=* | --seed=* | --trials=* | --in-process) has_battery_flags=yes ;;
         *) set -- "$@" "$word" ;;
         esac
     done

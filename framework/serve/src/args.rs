@@ -163,20 +163,3 @@ impl ServeArgs {
         self.http.clone().unwrap_or_else(|| Address::loopback(8000 + u16::from(self.me)))
     }
 }
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn the_commands_of_earlier_releases_are_accepted() {
-        let parse =
-            |line: &str| Command::try_parse_from(["grade.sh"].into_iter().chain(line.split(' ')));
-        let mut lines =
-            Vec::from_iter(include_str!("../../grader/tests/releases/commands.txt").lines());
-        lines.retain(|line| line.starts_with("serve") || line.starts_with("cluster"));
-        assert!(parse(&format!("{} --removed", lines[0])).is_err());
-        lines.retain(|line| parse(line).is_err());
-        assert_eq!(lines, [""; 0]);
-    }
-}

@@ -89,7 +89,6 @@ pub(crate) fn replay(args: &ReplayArgs) -> Result<u8, GradeError> {
     let results = submission.filter(|path| path.join(results::FILE).exists());
     let run = choose_run(args, &grading, results)?;
     let tests = std::slice::from_ref(&run.test);
-    args.edition.note();
     let of_flag = Expected { hash: args.expect.map(hash_text), verdict: None };
     let expected = match (&args.results, results) {
         (Some(named), _) => Expected::in_log(named, &run)?,

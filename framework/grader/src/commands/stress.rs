@@ -34,7 +34,6 @@ const LONG_DURATION: Duration = Duration::from_secs(600);
 
 /// Runs the tests that the flags name, and prints a table of all results.
 pub(crate) fn stress(args: &StressArgs) -> Result<u8, GradeError> {
-    args.edition.note();
     let grading = args.battery.grading(&args.selection)?;
     let tests = args.battery.select(&args.selection, &grading)?;
     let (shard, source) = shard::find(args.shard, args.shards, |name| std::env::var(name).ok())?;

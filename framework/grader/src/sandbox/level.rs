@@ -8,32 +8,28 @@ use serde::{Deserialize, Serialize};
 use super::cgroup::Cgroups;
 use super::walls::Walls;
 
-/// How the grader protects the machine from a run.
+/// How the grader protects the machine from a run. The aliases are the levels in the results of
+/// release 0.1.0.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, ValueEnum, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub(crate) enum Level {
     /// The grader ends a run that exceeds its time, memory or output
     #[default]
     #[serde(alias = "groups", alias = "descendants")]
-    #[value(alias = "groups")]
     OnlyWatched,
     /// On Linux: a run cannot use files, other processes or the network, it leaves no files or
     /// processes behind, and the system limits it too
     #[serde(alias = "landlock", alias = "namespaces")]
-    #[value(aliases = ["descendants", "landlock", "namespaces"])]
     Contained,
 }
 
-/// The weakest sandbox that the user accepts. The aliases here and in [`Level`] are the levels of
-/// release 0.1.0.
+/// The weakest sandbox that the user accepts.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub(crate) enum Required {
     /// Any machine will do
-    #[value(alias = "groups")]
     OnlyWatched,
     /// Runs must be contained
-    #[value(aliases = ["descendants", "landlock"])]
     Contained,
     /// Runs must be contained, and have namespaces of their own
     Namespaces,

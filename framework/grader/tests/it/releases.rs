@@ -1,4 +1,4 @@
-//! The files and the commands of earlier releases still work. `cargo xtask ci solutions` grades their references.
+//! The files that earlier releases have written still open.
 
 use std::fs;
 use std::path::Path;
@@ -358,15 +358,5 @@ fn an_old_file_of_points_fits_the_tests_of_today() {
             output.out,
             output.err
         );
-    }
-}
-
-#[test]
-fn an_edition_is_accepted_with_a_note() {
-    let fixture = Fixture::new(&["passes"]);
-    for (command, flag) in [("replay", "--seed"), ("stress", "--runs")] {
-        let output = run(fixture.subcommand(command, &["passes", flag, "1", "--edition", "2025"]));
-        assert_eq!(output.code, 0, "{}", output.err);
-        assert!(output.err.contains("note    --edition 2025 has no effect"), "{}", output.err);
     }
 }

@@ -53,7 +53,7 @@ fn a_flag_that_forbids_the_sandbox_is_respected() {
 }
 
 #[test]
-fn the_levels_of_the_first_release_keep_their_meaning() {
+fn each_required_level_demands_only_its_own_features() {
     let code = |level, without| {
         let fixture = Fixture::new(&["passes"]);
         let mut command = fixture.command(&["--clock", "virtual", "--require-sandbox", level]);
@@ -61,8 +61,8 @@ fn the_levels_of_the_first_release_keep_their_meaning() {
         common::run(command).code
     };
     let if_contained = if strongest() == "contained" { 0 } else { 122 };
-    assert_eq!(code("groups", ""), 0);
-    assert_eq!(code("landlock", "namespaces"), if_contained);
+    assert_eq!(code("only-watched", ""), 0);
+    assert_eq!(code("contained", "namespaces"), if_contained);
     assert_eq!(code("namespaces", "namespaces"), 122, "it asks for more than `contained`");
     assert_eq!(code("fortress", ""), 3);
 }

@@ -21,7 +21,6 @@ use crate::lab::points::Grading;
 use crate::lab::version;
 use crate::run::selection;
 use crate::students::intake::Sources;
-use crate::support::print::remark;
 
 pub(crate) use grade::GradeArgs;
 pub(crate) use gradescope::GradescopeArgs;
@@ -308,21 +307,6 @@ impl BatteryArgs {
         match self.battery {
             Some(_) => String::new(),
             None => version::framework_hash(&self.place.workspace),
-        }
-    }
-}
-
-/// A flag of release 0.1.0. Scripts may still have it.
-#[derive(Debug, Args)]
-pub(crate) struct EditionArgs {
-    #[arg(long, value_name = "NAME", hide = true)]
-    edition: Option<String>,
-}
-
-impl EditionArgs {
-    pub(crate) fn note(&self) {
-        if let Some(name) = &self.edition {
-            remark!("note    --edition {name} has no effect: the tests have only one edition now");
         }
     }
 }

@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 use clap::Args;
 use lab_record::Clock;
 
-use super::{BatteryArgs, EditionArgs};
+use super::BatteryArgs;
 use crate::commands::grade::recall;
 use crate::error::GradeError;
 use crate::lab::points::Grading;
@@ -80,9 +80,6 @@ pub(crate) struct ReplayArgs {
     /// The weakest sandbox to accept for a submission [default: that of --sandbox]
     #[arg(long, value_enum, value_name = "LEVEL")]
     pub(crate) require_sandbox: Option<Required>,
-
-    #[command(flatten)]
-    pub(crate) edition: EditionArgs,
 
     #[command(flatten)]
     pub(crate) battery: BatteryArgs,

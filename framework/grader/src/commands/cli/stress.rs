@@ -7,7 +7,7 @@ use std::time::Duration;
 use clap::{Args, ValueEnum};
 use lab_record::Clock;
 
-use super::{BatteryArgs, EditionArgs};
+use super::BatteryArgs;
 use crate::run::shard::Shard;
 
 /// Repeats tests over seeds, in parallel, and prints how often they fail.
@@ -82,9 +82,6 @@ pub(crate) struct StressArgs {
     /// List each coverage point that the randomized tests have reached, the rarest first, with its cost
     #[arg(long)]
     pub(crate) situations: bool,
-
-    #[command(flatten)]
-    pub(crate) edition: EditionArgs,
 
     #[command(flatten)]
     pub(crate) battery: BatteryArgs,

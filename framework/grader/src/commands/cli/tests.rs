@@ -1,4 +1,4 @@
-//! Tests that the grader accepts the commands in the manual, and those of earlier releases.
+//! Tests that the grader accepts the commands in the manual.
 
 use clap::CommandFactory;
 
@@ -34,20 +34,6 @@ fn commands(page: &str) -> Vec<Vec<String>> {
 #[test]
 fn the_flags_do_not_contradict_each_other() {
     Cli::command().debug_assert();
-}
-
-#[test]
-fn the_commands_of_earlier_releases_are_accepted() {
-    let is_accepted = |line: &str| {
-        let parsed = Cli::try_parse_from(["grade.sh"].into_iter().chain(line.split(' ')));
-        !parsed.is_err_and(|error| error.use_stderr())
-    };
-    let mut lines = Vec::from_iter(include_str!("../../../tests/releases/commands.txt").lines());
-    // Skip comments, and the two commands that `grade.sh` passes to `lab-serve`.
-    lines.retain(|line| !["#", "serve", "cluster"].iter().any(|it| line.starts_with(it)));
-    assert!(!is_accepted("stress 2A --removed"));
-    lines.retain(|line| !is_accepted(line));
-    assert_eq!(lines, [""; 0]);
 }
 
 #[test]
