@@ -1,29 +1,19 @@
 //! Decodes and normalises text from editors and spreadsheets, and names that people have typed.
 
-use encoding_rs::{Encoding, UTF_8, UTF_16BE, UTF_16LE, WINDOWS_1252};
+use chardetng::{EncodingDetector, Iso2022JpDetection, Utf8Detection};
 use unicode_normalization::UnicodeNormalization;
 use unicode_normalization::char::is_combining_mark;
 
-/// Decodes `bytes`. Returns the text without a byte order mark, and its encoding. Bytes that are
-/// neither UTF-8 nor UTF-16 count as Windows-1252, in which every byte is a character and ASCII
-/// stays ASCII.
-pub(crate) fn decode(bytes: &[u8]) -> (String, &'static Encoding) {
-    let is_mostly_zero = |first: usize| {
-        let zero_count = bytes.iter().skip(first).step_by(2).filter(|byte| **byte == 0).count();
-        bytes.len() < 4 * zero_count
-    };
-    let guess = if is_mostly_zero(1) {
-        UTF_16LE
-    } else if is_mostly_zero(0) {
-        UTF_16BE
-    } else if str::from_utf8(bytes).is_ok() {
-        UTF_8
-    } else {
-        WINDOWS_1252
-    };
-    // A byte order mark overrules the guess.
-    let (text, encoding, _) = guess.decode(bytes);
-    (text.into_owned(), encoding)
+/// A country that uses Windows-1252. The detector then prefers that encoding to similar ones, which
+/// a few names cannot tell apart.
+const WESTERN_DOMAIN: &[u8] = b"fr";
+
+/// Decodes the file of a spreadsheet, and drops its byte order mark. UTF-16 needs that mark.
+pub(crate) fn decode(bytes: &[u8]) -> String {
+    let mut detector = EncodingDetector::new(Iso2022JpDetection::Deny);
+    detector.feed(bytes, true);
+    let (text, ..) = detector.guess(Some(WESTERN_DOMAIN), Utf8Detection::Allow).decode(bytes);
+    text.into_owned()
 }
 
 /// Whether decoded text has control characters that no editor writes.
@@ -112,11 +102,19 @@ mod tests {
             b"Zo\xeb".to_vec(),
             wide(u16::to_le_bytes, "\u{feff}Zoë"),
             wide(u16::to_be_bytes, "\u{feff}Zoë"),
-            wide(u16::to_le_bytes, "Zoë"),
-            wide(u16::to_be_bytes, "Zoë"),
         ] {
-            assert_eq!(decode(&bytes).0, "Zoë", "{bytes:?}");
+            assert_eq!(decode(&bytes), "Zoë", "{bytes:?}");
         }
-        assert!(is_binary(&decode(b"\x7fELF\xff").0) && !is_binary("a\r\n\tb"));
+        assert!(is_binary(&decode(b"\x7fELF\xff")) && !is_binary("a\r\n\tb"));
+    }
+
+    #[test]
+    fn a_single_name_in_windows_1252_keeps_its_letters() {
+        let names = "Zoë Müller Muñoz Øyvind Åsa François João Þóra Guðrún Šimon Žofia O’Neil \
+                     Émile Íñigo Weiß Jääskeläinen Loïc Niccolò Œuvray Çelik Sørensen";
+        for name in names.split(' ') {
+            let table = format!("file,name\r\nann.zip,{name}\r\n");
+            assert_eq!(decode(&encoding_rs::WINDOWS_1252.encode(&table).0), table);
+        }
     }
 }

@@ -79,7 +79,7 @@ impl Sources {
         let mut binaries = Vec::new();
         chosen.iter().try_for_each(|(path, _)| check_writable(path))?;
         for (path, content) in chosen {
-            let Some(text) = as_text(content?) else {
+            let Some(text) = as_text(&content?) else {
                 binaries.push(path);
                 continue;
             };
@@ -113,16 +113,11 @@ impl Sources {
     }
 }
 
-/// Decodes a source, or returns `None` for a binary file. Guessing the encoding is safe, because it
-/// affects only comments and strings.
-fn as_text(bytes: Vec<u8>) -> Option<String> {
-    if !bytes.contains(&0)
-        && let Ok(text) = str::from_utf8(&bytes)
-    {
-        return Some(text.to_owned());
-    }
-    let (decoded, encoding) = text::decode(&bytes);
-    (encoding == encoding_rs::UTF_8 || !text::is_binary(&decoded)).then_some(decoded)
+/// Decodes a source, or returns `None` for a binary file. Bytes that are not UTF-8 are replaced,
+/// which affects only comments and strings.
+fn as_text(bytes: &[u8]) -> Option<String> {
+    let (decoded, _, has_errors) = encoding_rs::UTF_8.decode(bytes);
+    if has_errors && text::is_binary(&decoded) { None } else { Some(decoded.into_owned()) }
 }
 
 /// Renames files to the letter case of their `mod` declarations. Returns a remark for each.

@@ -117,8 +117,7 @@ impl Table {
 
     pub(crate) fn read(bytes: &[u8]) -> Result<Self, LineError> {
         // Some programs for DOS end a file with Ctrl-Z.
-        let text =
-            decode(bytes).0.trim_end_matches('\x1a').replace("\r\n", "\n").replace('\r', "\n");
+        let text = decode(bytes).trim_end_matches('\x1a').replace("\r\n", "\n").replace('\r', "\n");
         if is_binary(&text) {
             return Err(LineError(1, "it is not text; save the spreadsheet as CSV".to_owned()));
         }
