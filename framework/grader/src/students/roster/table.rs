@@ -2,10 +2,8 @@
 
 use std::fs::File;
 use std::io::{self, Read};
-use std::iter::Peekable;
 use std::ops::Range;
 use std::path::Path;
-use std::str::Chars;
 
 use csv::ReaderBuilder;
 
@@ -118,6 +116,8 @@ impl Table {
     pub(crate) fn read(bytes: &[u8]) -> Result<Self, LineError> {
         // Some programs for DOS end a file with Ctrl-Z.
         let text = decode(bytes).trim_end_matches('\x1a').replace("\r\n", "\n").replace('\r', "\n");
+        // With a line break at the end, an open quote in the last row shows like any other.
+        let text = text + "\n";
         if is_binary(&text) {
             return Err(LineError(1, "it is not text; save the spreadsheet as CSV".to_owned()));
         }
@@ -126,7 +126,8 @@ impl Table {
             Some((separator, rest)) => (separator, rest),
             None => (likeliest_separator(&text), text.as_str()),
         };
-        let mut rows = rows(&with_plain_quotes(text, separator)?, separator);
+        let mut rows = rows(text, separator);
+        check_quotes(&rows, text)?;
         let Some(at) = head_among(&rows) else {
             return Err(LineError(1, "it is empty".to_owned()));
         };
@@ -243,49 +244,26 @@ fn rows(text: &str, separator: char) -> Vec<Row> {
     rows
 }
 
-/// Refuses an open quote, because a CSV reader would take the next rows for a part of its cell. Also
-/// removes the blank in `ann, "Doe, Ann"`: in CSV, a quote only counts at the beginning of a cell.
-fn with_plain_quotes(text: &str, separator: char) -> Result<String, LineError> {
-    let mut plain = String::new();
-    let mut line = 1;
-    let mut symbols = text.chars().peekable();
-    while symbols.peek().is_some() {
-        let Some(cell) = next_cell(&mut symbols, separator) else {
-            return Err(LineError(line, "a quote begins here and does not end".to_owned()));
-        };
-        line += cell.matches('\n').count();
-        plain.push_str(&cell);
-    }
-    Ok(plain)
-}
-
-/// The next cell, with the separator or the line break after it. `None` if its quotes are
-/// unbalanced.
-fn next_cell(symbols: &mut Peekable<Chars<'_>>, separator: char) -> Option<String> {
-    let mut cell = String::new();
-    while let Some(blank) = symbols.next_if_eq(&' ') {
-        cell.push(blank);
-    }
-    if symbols.next_if_eq(&'"').is_some() {
-        cell = String::from('"');
-        loop {
-            let symbol = symbols.next()?;
-            cell.push(symbol);
-            if symbol == '"' {
-                let Some(second) = symbols.next_if_eq(&'"') else { break };
-                cell.push(second);
+/// Refuses the cells in which a quote does not mean what its author thinks. The reader accepts any
+/// text, and would take the rows after an open quote for a part of its cell.
+fn check_quotes(rows: &[Row], text: &str) -> Result<(), LineError> {
+    let lines: Vec<&str> = text.split_inclusive('\n').collect();
+    for (at, row) in rows.iter().enumerate() {
+        let end = rows.get(at + 1).map_or(lines.len(), |next| next.line - 1);
+        let source = lines[row.line - 1..end].concat();
+        let is_quoted = |cell: &str| source.contains(&format!("\"{}\"", cell.replace('"', "\"\"")));
+        for cell in &row.cells {
+            let why = if cell.starts_with(' ') && cell.trim_start().starts_with('"') {
+                "a quote follows a blank; remove the blank"
+            } else if cell.contains('\n') || cell.matches('"').count() % 2 == 1 {
+                "a quote begins here and does not end"
+            } else {
+                continue;
+            };
+            if !is_quoted(cell) {
+                return Err(LineError(row.line, why.to_owned()));
             }
         }
     }
-    let mut rest = String::new();
-    while let Some(symbol) = symbols.next_if(|it| *it != separator && *it != '\n') {
-        rest.push(symbol);
-    }
-    // If text follows a quoted cell that spans lines, its closing quote really opens a later cell.
-    let ends_in_later_cell = cell.contains('\n') && !rest.trim().is_empty();
-    if ends_in_later_cell || rest.matches('"').count() % 2 == 1 {
-        return None;
-    }
-    rest.extend(symbols.next());
-    Some(cell + &rest)
+    Ok(())
 }

@@ -50,7 +50,7 @@ fn a_roster_means_the_same_in_every_form() {
         format!("```\n{clean}Total,,3\n```\n").into(),
         "name,days_late,file\n\"Quill, Zoë\",0,ann.zip\nBob,2,bob.zip\n".into(),
         clean.replace('\n', "\r").into(),
-        clean.replace(",\"", ", \"").into(),
+        clean.trim_end().into(),
         "\u{feff}File;Name;Days late\r\nann.zip;Quill, Zoë;0\r\nbob.zip;Bob;1,5\r\n".into(),
         utf_16("file\tname\tdays_late\nann.zip\tQuill, Zoë\t0\nbob.zip\tBob\t2\n"),
         clean.chars().map(|symbol| symbol as u8).collect(),
@@ -69,6 +69,9 @@ fn a_line_that_makes_no_sense_is_named() {
         ("file,days_late\nann,1\nann,2\n", ":3  `ann` is in it twice"),
         ("file,name\nann,Ann \"Annie\nbob,Bob\n", ":2  a quote begins here"),
         ("file,name\nann,\"A\nB\"\nbob,\"Bob\ncyd,\"Cyd\"\n", ":4  a quote begins here"),
+        ("file,name\nann,\"Ann\nbob,\"Bob\n", ":2  a quote begins here"),
+        ("file,name\nann,Ann\nbob,\"Bob", ":3  a quote begins here"),
+        ("file,name\nann, \"Quill, Ann\"\n", ":2  a quote follows a blank"),
         ("file,name,days_late\nann,Quill,1,0\n", ":2  it has more cells"),
     ] {
         let message = parse(roster).expect_err(roster);
