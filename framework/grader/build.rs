@@ -12,6 +12,8 @@ use std::hash::{DefaultHasher, Hash, Hasher};
 use std::path::{Path, PathBuf};
 use std::{env, fs};
 
+use walkdir::{DirEntry, WalkDir};
+
 /// The modules that `src/lab/test_crates.rs` includes, and their sources.
 const TABLES: [(&str, &str); 2] =
     [("table", "tests/src/battery.rs"), ("optional_table", "tests/extensions/src/battery.rs")];
@@ -67,12 +69,12 @@ fn pieces(root: &Path) -> Result<Vec<PathBuf>, Box<dyn Error>> {
     Ok(layout::installed(&manifest).into_iter().map(|name| root.join(name)).collect())
 }
 
-fn add_files(path: &Path, files: &mut Vec<PathBuf>) -> std::io::Result<()> {
-    if path.is_file() {
-        files.push(path.to_owned());
-    } else if path.is_dir() && !path.ends_with("target") && !path.ends_with("node_modules") {
-        for entry in fs::read_dir(path)? {
-            add_files(&entry?.path(), files)?;
+fn add_files(piece: &Path, files: &mut Vec<PathBuf>) -> walkdir::Result<()> {
+    let is_built = |it: &DirEntry| it.file_name() == "target" || it.file_name() == "node_modules";
+    for entry in WalkDir::new(piece).into_iter().filter_entry(|it| !is_built(it)) {
+        let entry = entry?;
+        if entry.path().is_file() {
+            files.push(entry.into_path());
         }
     }
     Ok(())

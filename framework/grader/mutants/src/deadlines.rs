@@ -5,6 +5,7 @@ use std::path::{Path, PathBuf};
 use std::{fs, io};
 
 use serde::Deserialize;
+use walkdir::WalkDir;
 
 use crate::Change;
 use crate::catalogue::{CatalogueError, parse, unreadable};
@@ -83,13 +84,11 @@ pub(crate) fn add_sources(
     prefix: &str,
     files: &mut BTreeMap<String, String>,
 ) -> io::Result<()> {
-    for entry in fs::read_dir(folder)? {
-        let entry = entry?;
-        let path = entry.path();
-        let name = format!("{prefix}{}", entry.file_name().display());
-        if path.is_dir() {
-            add_sources(&path, &format!("{name}/"), files)?;
-        } else if name.ends_with(".rs") && !name.contains("/.") {
+    for entry in WalkDir::new(folder).min_depth(1) {
+        let path = entry?.into_path();
+        let below = path.strip_prefix(folder).map_err(io::Error::other)?;
+        let name = format!("{prefix}{}", below.to_string_lossy().replace('\\', "/"));
+        if name.ends_with(".rs") && !name.contains("/.") {
             files.insert(name, fs::read_to_string(path)?);
         }
     }

@@ -11,6 +11,8 @@ use std::io;
 use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
 
+use walkdir::WalkDir;
+
 use super::foreign;
 use crate::support::files::copy_file;
 
@@ -63,6 +65,9 @@ impl SharedBuild {
 
     /// Whether this file or folder belongs to a part that is not shared.
     fn is_left_out(&self, path: &Path, is_folder: bool) -> bool {
+        if path.extension().is_some_and(|ending| ending == LINE_TABLES) {
+            return true;
+        }
         let Some(hashes) = &self.hashes else { return false };
         match hash_in(path.strip_prefix(&self.target).unwrap_or(path)) {
             Some(hash) => !hashes.contains(&hash),
@@ -72,31 +77,26 @@ impl SharedBuild {
 
     fn copy_folder(&self, from: &Path, to: &Path) -> io::Result<()> {
         fs::create_dir_all(to)?;
-        for entry in fs::read_dir(from)? {
+        let walk = WalkDir::new(from).min_depth(1).into_iter();
+        for entry in walk.filter_entry(|it| !self.is_left_out(it.path(), it.file_type().is_dir())) {
             let entry = entry?;
-            if self.is_left_out(&entry.path(), entry.file_type()?.is_dir()) {
-                continue;
-            }
+            let to = to.join(entry.path().strip_prefix(from).map_err(io::Error::other)?);
             let from = entry.path();
-            let to = to.join(entry.file_name());
             let about = entry.metadata()?;
             // Skip the reference's code. Also skip its dep-info files, which `foreign` would take
             // for the submission's.
-            if self.of_reference.contains(&about.ino()) || foreign::is_dep_info(&from) {
+            if self.of_reference.contains(&about.ino()) || foreign::is_dep_info(from) {
                 continue;
             }
             let ending = from.extension().map(|ending| ending.to_string_lossy());
-            if ending.as_deref() == Some(LINE_TABLES) {
-                continue;
-            }
             let may_link = ending.is_none_or(|ending| LINKED_ENDINGS.contains(&&*ending));
             if about.is_dir() {
-                self.copy_folder(&from, &to)?;
+                fs::create_dir_all(&to)?;
             } else if !may_link
                 || about.len() < LINKED_BYTES_MIN
-                || fs::hard_link(&from, &to).is_err()
+                || fs::hard_link(from, &to).is_err()
             {
-                copy_file(&from, &to)?;
+                copy_file(from, &to)?;
             }
         }
         Ok(())

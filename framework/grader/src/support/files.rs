@@ -5,20 +5,20 @@ use std::io;
 use std::os::unix::fs::PermissionsExt;
 use std::path::{Path, PathBuf};
 
+use walkdir::{DirEntry, WalkDir};
+
 use super::sync::sync;
 use crate::error::GradeError;
 
-/// Every file in a folder and its subfolders, except for `target` folders.
+/// Every file in a folder and its subfolders, sorted, except for links and `target` folders.
 pub(crate) fn files_below(folder: &Path) -> io::Result<Vec<PathBuf>> {
+    let is_target = |entry: &DirEntry| entry.file_type().is_dir() && entry.file_name() == "target";
+    let walk = WalkDir::new(folder).min_depth(1).sort_by_file_name();
     let mut files = Vec::new();
-    let mut entries = fs::read_dir(folder)?.collect::<Result<Vec<_>, _>>()?;
-    entries.sort_by_key(fs::DirEntry::file_name);
-    for entry in entries {
-        let kind = entry.file_type()?;
-        if kind.is_dir() && entry.file_name() != "target" {
-            files.extend(files_below(&entry.path())?);
-        } else if kind.is_file() {
-            files.push(entry.path());
+    for entry in walk.into_iter().filter_entry(|entry| !is_target(entry)) {
+        let entry = entry?;
+        if entry.file_type().is_file() {
+            files.push(entry.into_path());
         }
     }
     Ok(files)

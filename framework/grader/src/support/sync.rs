@@ -1,10 +1,11 @@
 //! Flushes files to the disk, so that they survive a power failure.
 
-use std::fs::{self, File};
+use std::fs::File;
 use std::io;
 use std::path::Path;
 
 use rustix::io::Errno;
+use walkdir::WalkDir;
 
 /// Flushes the content of a file, or the entries of a folder, to the disk. Some shared and network
 /// file systems do not support that, which is not an error.
@@ -23,9 +24,11 @@ pub(crate) fn sync(path: &Path) -> io::Result<()> {
 
 /// Calls `visit` for a file, or for a folder and all files and folders in it.
 pub(crate) fn walk(path: &Path, visit: &mut impl FnMut(&Path) -> io::Result<()>) -> io::Result<()> {
-    let kind = path.symlink_metadata()?.file_type();
-    if kind.is_dir() {
-        fs::read_dir(path)?.try_for_each(|entry| walk(&entry?.path(), visit))?;
+    for entry in WalkDir::new(path).follow_root_links(false).contents_first(true) {
+        let entry = entry?;
+        if entry.file_type().is_dir() || entry.file_type().is_file() {
+            visit(entry.path())?;
+        }
     }
-    if kind.is_dir() || kind.is_file() { visit(path) } else { Ok(()) }
+    Ok(())
 }

@@ -3,9 +3,9 @@
 //! That folder exists only for students. A new file anywhere else may be a solution, so it stays out.
 
 use std::path::{Path, PathBuf};
-use std::{fs, io};
 
 use lab_mutants::GUIDE_FILE;
+use walkdir::WalkDir;
 
 use super::{manifests, record};
 use crate::error::GradeError;
@@ -23,8 +23,7 @@ pub(super) fn find(
     framework: impl Iterator<Item = String>,
 ) -> Result<Vec<PathBuf>, GradeError> {
     let root = project.join(SKELETONS);
-    let mut paths = Vec::new();
-    collect(&root, Path::new(""), &mut paths)
+    let mut paths = files_in(&root)
         .map_err(|error| GradeError::NotRead { path: root, why: error.to_string() })?;
     paths.retain(|path| !is_of_lab(path));
     let made = [manifests::NAME, GUIDE_FILE].map(str::to_owned);
@@ -53,17 +52,19 @@ fn is_of_lab(path: &Path) -> bool {
 }
 
 /// Follows links, because an instructor may keep the syllabus elsewhere.
-fn collect(root: &Path, folder: &Path, paths: &mut Vec<PathBuf>) -> io::Result<()> {
-    for entry in fs::read_dir(root.join(folder))? {
-        let path = folder.join(entry?.file_name());
-        if is_litter(&path) || path.ends_with("target") || path.ends_with(".git") {
-            continue;
-        }
-        if fs::metadata(root.join(&path))?.is_dir() {
-            collect(root, &path, paths)?;
-        } else {
-            paths.push(path);
+fn files_in(root: &Path) -> walkdir::Result<Vec<PathBuf>> {
+    let is_left_out =
+        |path: &Path| is_litter(path) || path.ends_with("target") || path.ends_with(".git");
+    let walk = WalkDir::new(root).follow_links(true).into_iter();
+    let mut paths = Vec::new();
+    for entry in walk.filter_entry(|entry| !is_left_out(entry.path())) {
+        match entry {
+            Ok(entry) if entry.file_type().is_dir() => {}
+            Ok(entry) => paths.extend(entry.path().strip_prefix(root).map(Path::to_owned)),
+            // The lock of an editor is a link that leads nowhere.
+            Err(error) if error.path().is_some_and(is_left_out) => {}
+            Err(error) => return Err(error),
         }
     }
-    Ok(())
+    Ok(paths)
 }

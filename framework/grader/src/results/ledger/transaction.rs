@@ -8,6 +8,8 @@ use std::fs;
 use std::io;
 use std::path::{Path, PathBuf};
 
+use walkdir::WalkDir;
+
 use super::history::{self, Revision};
 use super::journal::{self, Journal};
 use super::{DEADLINES, DECISIONS, Lock, NEW, PREVIOUS, stored};
@@ -258,25 +260,32 @@ impl Drop for Transaction {
     }
 }
 
-/// Copies a file or a folder recursively. Pictures are hard-linked, because they are large and are
-/// never edited in place.
+/// Copies a file or a folder with its files, but without links and special files.
 fn copy_tree(from: &Path, to: &Path) -> io::Result<()> {
     if from.is_file() {
-        let is_picture = from.parent().is_some_and(|folder| folder.ends_with(PICTURES));
-        if is_picture && fs::hard_link(from, to).is_ok() {
-            return Ok(());
-        }
-        // The original may be write-protected, and the copy must not be.
-        return io::copy(&mut fs::File::open(from)?, &mut fs::File::create(to)?).map(drop);
+        return copy_or_link(from, to);
     }
     fs::create_dir(to)?;
-    for entry in fs::read_dir(from)? {
+    for entry in WalkDir::new(from).min_depth(1) {
         let entry = entry?;
-        if entry.file_type()?.is_dir() || entry.file_type()?.is_file() {
-            copy_tree(&entry.path(), &to.join(entry.file_name()))?;
+        let copy = to.join(entry.path().strip_prefix(from).map_err(io::Error::other)?);
+        if entry.file_type().is_dir() {
+            fs::create_dir(copy)?;
+        } else if entry.file_type().is_file() {
+            copy_or_link(entry.path(), &copy)?;
         }
     }
     Ok(())
+}
+
+/// Pictures are hard-linked, because they are large and are never edited in place.
+fn copy_or_link(from: &Path, to: &Path) -> io::Result<()> {
+    let is_picture = from.parent().is_some_and(|folder| folder.ends_with(PICTURES));
+    if is_picture && fs::hard_link(from, to).is_ok() {
+        return Ok(());
+    }
+    // The original may be write-protected, and the copy must not be.
+    io::copy(&mut fs::File::open(from)?, &mut fs::File::create(to)?).map(drop)
 }
 
 #[cfg(test)]

@@ -1,8 +1,10 @@
 //! A submission that is a folder.
 
 use std::fs::{self, FileType};
-use std::io::Read;
+use std::io::{self, Read};
 use std::path::{Path, PathBuf};
+
+use walkdir::WalkDir;
 
 use super::contents::{Contents, Kind};
 use super::format::without_ending;
@@ -14,18 +16,23 @@ const DEPTH_MAX: usize = 32;
 /// Adds everything below `folder` to `contents`, without following links. `names` is the folder's
 /// path in the submission, with a slash after each name.
 pub(super) fn walk(folder: &Path, names: &str, contents: &mut Contents) -> Result<(), Refusal> {
-    if DEPTH_MAX < names.matches('/').count() {
-        return Err(Refusal::TooDeep { limit: DEPTH_MAX });
-    }
-    let mut entries = fs::read_dir(folder)?.collect::<Result<Vec<_>, _>>()?;
-    entries.retain(|entry| conversion_of(&entry.path()).is_none());
-    entries.sort_by_key(fs::DirEntry::file_name);
-    for entry in entries {
-        let name = format!("{names}{}", readable(entry.file_name().as_encoded_bytes()));
-        let kind = kind(entry.file_type()?);
+    let walk = WalkDir::new(folder).min_depth(1).follow_links(false).sort_by_file_name();
+    let mut entries = walk.into_iter().filter_entry(|entry| conversion_of(entry.path()).is_none());
+    while let Some(entry) = entries.next() {
+        // Only the system's own error shows whether the machine is at fault.
+        let entry = entry.map_err(|error| error.into_io_error().expect("only links can loop"))?;
+        let below = entry.path().strip_prefix(folder).map_err(io::Error::other)?;
+        let parts: Vec<_> = below.iter().map(|part| readable(part.as_encoded_bytes())).collect();
+        let name = format!("{names}{}", parts.join("/"));
         let open = || Ok(Box::new(fs::File::open(entry.path())?) as Box<dyn Read>);
-        if contents.add(&name, kind, open)? {
-            walk(&entry.path(), &format!("{name}/"), contents)?;
+        let is_wanted = contents.add(&name, kind(entry.file_type()), open)?;
+        if !entry.file_type().is_dir() {
+            continue;
+        }
+        if !is_wanted {
+            entries.skip_current_dir();
+        } else if name.split('/').count() > DEPTH_MAX {
+            return Err(Refusal::TooDeep { limit: DEPTH_MAX });
         }
     }
     Ok(())
