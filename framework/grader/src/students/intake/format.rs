@@ -2,6 +2,8 @@
 
 use std::io::{self, Read};
 
+use infer::{Matcher, archive};
+
 /// The endings of files that come with submissions, or with their download.
 pub(super) const DOCUMENTS: [&str; 8] = ["pdf", "html", "htm", "yml", "yaml", "csv", "xls", "xlsx"];
 /// The endings of files that students attach to their code on a learning platform. Without a
@@ -27,20 +29,20 @@ pub(super) enum Format {
 impl Format {
     /// `None` if these are not the first bytes of an archive.
     pub(super) fn of(start: &[u8]) -> Option<Self> {
-        let known: [(&[u8], Format); 9] = [
-            (b"PK", Format::Zip),
-            (b"\x1f\x8b", Format::Gzip),
-            (b"7z\xbc\xaf\x27\x1c", Format::Foreign("a 7z archive")),
-            (b"Rar!\x1a\x07", Format::Foreign("a rar archive")),
-            (b"\xfd7zXZ\0", Format::Foreign("an xz archive")),
-            (b"BZh", Format::Foreign("a bzip2 archive")),
-            (b"\x28\xb5\x2f\xfd", Format::Foreign("a zstd archive")),
-            (b"LZIP", Format::Foreign("an lzip archive")),
-            (b"\x1f\x9d", Format::Foreign("a compress archive")),
+        let known: [(Matcher, Format); 10] = [
+            // A tar archive begins with a name, which may look like magic bytes. So it comes first.
+            (is_tar, Format::Tar),
+            (archive::is_zip, Format::Zip),
+            (archive::is_gz, Format::Gzip),
+            (archive::is_7z, Format::Foreign("a 7z archive")),
+            (archive::is_rar, Format::Foreign("a rar archive")),
+            (archive::is_xz, Format::Foreign("an xz archive")),
+            (archive::is_bz2, Format::Foreign("a bzip2 archive")),
+            (archive::is_zst, Format::Foreign("a zstd archive")),
+            (archive::is_lz, Format::Foreign("an lzip archive")),
+            (archive::is_z, Format::Foreign("a compress archive")),
         ];
-        let of_magic = known.iter().find(|(magic, _)| start.starts_with(magic));
-        // A tar archive begins with a name, which may look like magic bytes.
-        is_tar(start).then_some(Format::Tar).or(of_magic.map(|(_, format)| *format))
+        known.into_iter().find(|(matches, _)| matches(start)).map(|(_, format)| format)
     }
 }
 
@@ -52,14 +54,10 @@ pub(super) fn without_ending(name: &str) -> Option<&str> {
     ENDINGS.iter().any(|known| known.eq_ignore_ascii_case(ending)).then_some(bare)
 }
 
-/// Whether a header's checksum is right. Old archives have no magic bytes.
+/// Whether `tar` accepts the first header. Old archives have no magic bytes, so `infer` misses them.
 fn is_tar(start: &[u8]) -> bool {
-    let Ok(block) = <&[u8; 512]>::try_from(start) else { return false };
-    let header = tar::Header::from_byte_slice(block);
-    let sum = |bytes: &[u8]| bytes.iter().map(|byte| u32::from(*byte)).sum::<u32>();
-    // The checksum itself counts as eight spaces.
-    let found = sum(&block[..148]) + 8 * u32::from(b' ') + sum(&block[156..]);
-    block[0] != 0 && header.cksum().is_ok_and(|written| written == found)
+    let mut archive = tar::Archive::new(start);
+    archive.entries().is_ok_and(|entries| matches!(entries.raw(true).next(), Some(Ok(_))))
 }
 
 pub(super) fn first_bytes(from: &mut (impl Read + ?Sized)) -> io::Result<Vec<u8>> {
@@ -90,6 +88,7 @@ mod tests {
     fn an_archive_is_told_from_other_files() {
         let mut header = tar::Header::new_old();
         header.set_path("PKumar/raft/src/lib.rs").expect("a name");
+        header.set_size(0);
         header.set_cksum();
         assert_eq!(Format::of(header.as_bytes()), Some(Format::Tar));
         assert_eq!(Format::of(b"PK\x03\x04 and so on"), Some(Format::Zip));
