@@ -5,6 +5,7 @@ use std::io;
 use std::os::unix::fs::PermissionsExt;
 use std::path::{Path, PathBuf};
 
+use tempfile::TempPath;
 use walkdir::{DirEntry, WalkDir};
 
 use super::sync::sync;
@@ -81,15 +82,16 @@ pub(crate) fn write_bytes(bytes: &[u8], path: &Path) -> Result<(), GradeError> {
     if fs::metadata(path).is_ok_and(|about| !about.is_file()) {
         return fs::write(path, bytes).map_err(GradeError::not_written(path));
     }
+    replace(bytes, path).map_err(GradeError::not_written(path))
+}
+
+fn replace(bytes: &[u8], path: &Path) -> io::Result<()> {
     // The temporary file has a fixed name, so the next write reuses one that a killed process left.
-    let new =
-        path.with_file_name(format!(".{}.new", path.file_name().unwrap_or_default().display()));
-    let written =
-        fs::write(&new, bytes).and_then(|()| sync(&new)).and_then(|()| fs::rename(&new, path));
-    if written.is_err() {
-        let _ = fs::remove_file(new); // it may not exist
-    }
-    written.map_err(GradeError::not_written(path))
+    let name = format!(".{}.new", path.file_name().unwrap_or_default().display());
+    let new = TempPath::try_from_path(path.with_file_name(name))?;
+    fs::write(&new, bytes)?;
+    sync(&new)?;
+    Ok(new.persist(path)?)
 }
 
 pub(crate) const GITIGNORE: &str = ".gitignore";
