@@ -3,6 +3,8 @@
 
 use std::fmt::Write;
 
+use html_escape::encode_text;
+
 const PAGE: &str = include_str!("document.html");
 
 pub(super) enum Block {
@@ -78,7 +80,7 @@ pub(super) fn markdown(blocks: &[Block]) -> String {
 
 /// A page without scripts, which needs no other file.
 pub(super) fn html(title: &str, blocks: &[Block]) -> String {
-    let element = |name: &str, text: &str| format!("<{name}>{}</{name}>", in_html(text));
+    let element = |name: &str, text: &str| format!("<{name}>{}</{name}>", encode_text(text));
     let block = |block: &Block| match block {
         Block::Heading(level, text) => element(&format!("h{level}"), text),
         Block::Paragraph(text) => element("p", text),
@@ -88,7 +90,7 @@ pub(super) fn html(title: &str, blocks: &[Block]) -> String {
             let mut list = "<ul>\n".to_owned();
             for (text, link) in items {
                 let link = link.as_ref().map_or(String::new(), |link| format!(" {}", link.html()));
-                let _ = writeln!(list, "<li>{}{link}</li>", in_html(text));
+                let _ = writeln!(list, "<li>{}{link}</li>", encode_text(text));
             }
             list + "</ul>"
         }
@@ -104,10 +106,6 @@ pub(super) fn html(title: &str, blocks: &[Block]) -> String {
     };
     let body = blocks.iter().map(block).collect::<Vec<_>>().join("\n");
     format!("{PAGE}{}\n</head>\n<body>\n{body}\n</body>\n</html>\n", element("title", title))
-}
-
-fn in_html(text: &str) -> String {
-    text.replace('&', "&amp;").replace('<', "&lt;").replace('>', "&gt;")
 }
 
 /// Escapes `text` for Markdown, on one line. An underscore inside a word needs no escape.

@@ -19,7 +19,8 @@ const SCRIPTS: [&str; 7] = [
 /// The whole page: one file, which needs no other file and no network.
 pub fn page(picture: &Picture) -> String {
     let title = picture.failure.lines().next().unwrap_or_default();
-    let escaped_title = title.replace('&', "&amp;").replace('<', "&lt;").replace('{', "&#123;");
+    // Without a brace, the title cannot contain a mark that `fill` replaces.
+    let escaped_title = html_escape::encode_text(title).replace('{', "&#123;");
     fill(&PAGE.replace("{{title}}", &escaped_title), STYLE, &SCRIPTS.concat(), &picture.to_json())
 }
 
