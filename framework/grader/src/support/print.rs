@@ -4,6 +4,8 @@
 use std::fmt::Display;
 use std::io::{Write, stderr, stdout};
 
+use console::{Alignment, measure_text_width, pad_str};
+
 /// Like `println!`.
 macro_rules! say {
     ($($text:tt)*) => { $crate::support::print::out(format_args!("{}\n", format_args!($($text)*))) };
@@ -39,19 +41,15 @@ pub(crate) fn err(text: impl Display) {
 pub(crate) fn table(rows: &[Vec<String>], left_count: usize) -> String {
     let width = |column: usize| {
         let cells = rows.iter().filter_map(|row| row.get(column));
-        cells.map(|cell| cell.chars().count()).max().unwrap_or(0)
+        cells.map(|cell| measure_text_width(cell)).max().unwrap_or(0)
     };
     let widths: Vec<usize> = (0..rows.iter().map(Vec::len).max().unwrap_or(0)).map(width).collect();
     let mut text = String::new();
     for row in rows {
         let mut line = " ".to_owned();
         for (column, cell) in row.iter().enumerate() {
-            let width = widths[column];
-            line.push_str(&if column < left_count {
-                format!(" {cell:width$} ")
-            } else {
-                format!(" {cell:>width$} ")
-            });
+            let alignment = if column < left_count { Alignment::Left } else { Alignment::Right };
+            line.push_str(&format!(" {} ", pad_str(cell, widths[column], alignment, None)));
         }
         text.push_str(line.trim_end());
         text.push('\n');
@@ -66,5 +64,16 @@ pub(crate) fn some_of(names: &[impl AsRef<str>]) -> String {
     match names.len() - shown.len() {
         0 => shown.join(", "),
         rest => format!("{} and {rest} more", shown.join(", ")),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_wide_letter_takes_two_columns() {
+        let rows = [["王伟", "7"], ["Adam", "15"]].map(|row| row.map(str::to_owned).to_vec());
+        assert_eq!(table(&rows, 1), "  王伟   7\n  Adam  15\n");
     }
 }
