@@ -71,14 +71,10 @@ pub(crate) fn plain_number(text: &str) -> String {
     decimal(text).map_or_else(|| text.to_owned(), number)
 }
 
-/// Quotes an argument for a shell, if it needs quotes.
+/// Quotes an argument for a shell, if it needs quotes. An invisible character becomes `?`.
 pub(crate) fn quoted(word: &str) -> String {
-    let is_plain = |symbol: char| symbol.is_alphanumeric() || "-_./:=@+,".contains(symbol);
-    if !word.is_empty() && word.chars().all(is_plain) {
-        return word.to_owned();
-    }
     let visible = word.replace(|symbol: char| symbol.is_control() || is_invisible(symbol), "?");
-    format!("'{}'", visible.replace('\'', r"'\''"))
+    shlex::try_quote(&visible).expect("only a control character cannot be quoted").into_owned()
 }
 
 /// Prefixes the cell with a quote if a spreadsheet would read it as a formula.
