@@ -2,7 +2,7 @@
 
 use std::sync::LazyLock;
 
-use chrono::{Datelike, NaiveDate};
+use chrono::{Datelike, NaiveDate, NaiveTime, Timelike};
 use regex_lite::Regex;
 
 use super::interface::pattern;
@@ -34,13 +34,11 @@ impl LearningPlatform for Brightspace {
         let formats = ["%B %d, %Y", "%B %d %Y", "%d %B %Y", "%d %B, %Y", "%Y-%m-%d"];
         let plain = date.replace("Sept ", "Sep ");
         let day = formats.iter().find_map(|format| NaiveDate::parse_from_str(&plain, format).ok());
-        let hour: u64 = hour.parse().ok()?;
-        let minute: u64 = minute.parse().ok()?;
-        let hour = match half.chars().next() {
-            Some('A' | 'a') => hour % 12,
-            Some(_) => hour % 12 + 12,
-            None => hour,
-        };
+        let format = if half.is_empty() { "%H:%M" } else { "%I:%M%p" };
+        let clock = format!("{hour}:{minute}{}", half.replace('.', ""));
+        let time = NaiveTime::parse_from_str(&clock, format).ok()?;
+        let hour = u64::from(time.hour());
+        let minute = u64::from(time.minute());
         let days = day.and_then(|day| u64::try_from(day.num_days_from_ce()).ok());
         Some(Label {
             lms: Lms::Brightspace,
@@ -48,7 +46,7 @@ impl LearningPlatform for Brightspace {
             person: person.to_owned(),
             attempt: format!("{date} {hour}:{minute}"),
             order: days.map(|days| (days * 24 + hour) * 60 + minute),
-            time: day.and_then(|day| day.and_hms_opt(hour as u32, minute as u32, 0)),
+            time: day.map(|day| day.and_time(time)),
             own_name: file.trim_start_matches(" - ").to_owned(),
             is_late: false,
             is_form: false,
