@@ -12,17 +12,18 @@ pub(crate) fn interrupted() -> bool {
 /// From now on SIGINT, SIGTERM and SIGHUP only set [`interrupted`]. Children start with the default
 /// action again. Under `nohup`, SIGHUP stays ignored.
 pub(crate) fn watch() {
-    extern "C" fn note(_signal: libc::c_int) {
-        INTERRUPTED.store(true, Ordering::Relaxed);
-    }
-    let handler = note as extern "C" fn(libc::c_int);
     for signal in [libc::SIGINT, libc::SIGTERM, libc::SIGHUP] {
-        // SAFETY: the handler only stores to an atomic, which is async-signal-safe, and has the
-        // signature that `signal` asks for.
-        let before = unsafe { libc::signal(signal, handler as libc::sighandler_t) };
-        if signal == libc::SIGHUP && before == libc::SIG_IGN {
-            // SAFETY: `SIG_IGN` runs no code.
-            unsafe { libc::signal(signal, libc::SIG_IGN) };
+        if signal != libc::SIGHUP || !is_ignored(signal) {
+            signal_hook::flag::register(signal, &INTERRUPTED).expect("any process may catch it");
         }
+    }
+}
+
+fn is_ignored(signal: libc::c_int) -> bool {
+    // SAFETY: zeros are a valid `sigaction`, and without a new action the call only fills it.
+    unsafe {
+        let mut action: libc::sigaction = std::mem::zeroed();
+        libc::sigaction(signal, std::ptr::null(), &mut action);
+        action.sa_sigaction == libc::SIG_IGN
     }
 }
