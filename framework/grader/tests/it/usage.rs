@@ -183,7 +183,7 @@ fn workspace(raft: &str) -> tempfile::TempDir {
     let package = |name: &str| format!("[package]\nname = \"{name}\"\nedition = \"2024\"\n");
     write(
         "Cargo.toml",
-        "[workspace]\nresolver = \"3\"\nmembers = [\"grader\", \"raft\", \"tests\"]\n",
+        "[workspace]\nresolver = \"3\"\nmembers = [\"framework/grader\", \"raft\", \"tests\"]\n",
     );
     write("framework/grader/Cargo.toml", &package("grader"));
     write("framework/grader/src/lib.rs", "");
