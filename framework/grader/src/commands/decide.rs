@@ -1,10 +1,10 @@
 //! Applies the instructor's edits of `decisions.csv` in a results folder, and the flags for its
 //! gradebook. This needs no submissions, and runs no test.
 
-use super::history::records_in;
 use super::outcome::Outcome;
 use super::publish;
 use crate::commands::cli::DecideArgs;
+use crate::commands::undo::records_in;
 use crate::error::GradeError;
 use crate::exit_code;
 use crate::results::ledger::Transaction;
@@ -13,7 +13,7 @@ pub(crate) fn decide(args: &DecideArgs) -> Result<u8, GradeError> {
     records_in(&args.results)?;
     Transaction::run(&args.results, &[], |ledger| {
         let before = publish::lines(ledger)?;
-        publish::remember_column(ledger, args.column.as_deref(), &args.scaling)?;
+        publish::remember_column(ledger, args.column.as_deref(), args.scaling.choice())?;
         let outcome = Outcome { names_column: args.column.is_some(), ..Outcome::default() };
         publish::publish(ledger, &before, outcome)?.tell();
         Ok(exit_code::ALL_PASSED)

@@ -1,12 +1,10 @@
 //! Shows the commands that have changed a folder of results, and the settings that it remembers.
 
-use std::path::Path;
-
 use crate::commands::cli::HistoryArgs;
+use crate::commands::undo::records_in;
 use crate::error::GradeError;
 use crate::exit_code;
-use crate::results::ledger::history::{self, Revision};
-use crate::results::ledger::{COLUMN, Lock, ROSTER, SETTINGS, Settings};
+use crate::results::ledger::{COLUMN, ROSTER, SETTINGS, Settings};
 use crate::students::intake::shown;
 use crate::students::roster::Roster;
 use crate::support::print::say;
@@ -36,15 +34,4 @@ pub(crate) fn history(args: &HistoryArgs) -> Result<u8, GradeError> {
     }
     remembered.iter().for_each(|(what, value)| say!("    {what:18}{value}"));
     Ok(exit_code::ALL_PASSED)
-}
-
-/// Reads the records of the commands that have changed `folder`. Fails if it has never had results.
-pub(super) fn records_in(folder: &Path) -> Result<Vec<Revision>, GradeError> {
-    Lock::settle(folder)?;
-    let records = history::records(folder)?;
-    if records.is_empty() && !folder.join("scores.csv").exists() {
-        let why = "there are no results in it".to_owned();
-        return Err(GradeError::NotRead { path: folder.to_owned(), why });
-    }
-    Ok(records)
 }

@@ -83,7 +83,7 @@ fn call(mut cli: Cli) -> Result<u8, GradeError> {
         Some(Command::Handout(args)) => handout::handout(&args),
         Some(Command::Gradescope(args)) => gradescope::gradescope(&args),
         Some(Command::Decide(args)) => decide::decide(&args),
-        Some(Command::Undo(args)) => undo::undo(&args),
+        Some(Command::Undo(args)) => undo::undo(&args.results, args.to),
         Some(Command::History(args)) => history::history(&args),
         Some(Command::Go(args)) => go::run(&args.place.workspace, &args.words),
         Some(Command::Replay(args)) => replay::replay(&args),

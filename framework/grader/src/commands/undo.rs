@@ -4,26 +4,24 @@
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
-use super::history::records_in;
 use super::outcome::Outcome;
 use super::publish;
-use crate::commands::cli::UndoArgs;
 use crate::error::GradeError;
 use crate::exit_code;
 use crate::reports::changes::Reasons;
 use crate::reports::class;
 use crate::results::Decisions;
 use crate::results::ledger::history::{self, Revision};
-use crate::results::ledger::{DEADLINES, LINEAGE, Lineage, OFFERS, Transaction};
+use crate::results::ledger::{DEADLINES, LINEAGE, Lineage, Lock, OFFERS, Transaction};
 use crate::support::print::{self, remark};
 
-pub(crate) fn undo(args: &UndoArgs) -> Result<u8, GradeError> {
-    let folder = &args.results;
+/// Takes back the commands after number `to`, or else the last one.
+pub(crate) fn undo(folder: &Path, to: Option<u32>) -> Result<u8, GradeError> {
     records_in(folder)?;
     Transaction::run(folder, &[], |ledger| {
         let mut records = records_in(folder)?;
         let last = records.last().map_or(0, |record| record.number);
-        records.retain(|record| args.to.map_or(record.number == last, |to| to < record.number));
+        records.retain(|record| to.map_or(record.number == last, |to| record.number > to));
         if records.is_empty() {
             let why = format!("`{}` has no command to take back", folder.display());
             return Err(GradeError::usage(
@@ -55,6 +53,17 @@ pub(crate) fn undo(args: &UndoArgs) -> Result<u8, GradeError> {
         published.tell();
         Ok(exit_code::ALL_PASSED)
     })
+}
+
+/// Reads the records of the commands that have changed `folder`. Fails if it has never had results.
+pub(crate) fn records_in(folder: &Path) -> Result<Vec<Revision>, GradeError> {
+    Lock::settle(folder)?;
+    let records = history::records(folder)?;
+    if records.is_empty() && !folder.join("scores.csv").exists() {
+        let why = "there are no results in it".to_owned();
+        return Err(GradeError::NotRead { path: folder.to_owned(), why });
+    }
+    Ok(records)
 }
 
 /// Maps each file or folder that these commands have changed to its backup from before the first of

@@ -14,6 +14,7 @@ use std::path::PathBuf;
 use clap::{Args, Parser, Subcommand};
 
 use crate::build::{self, Subject, extended};
+use crate::commands::publish::scale::Scaling;
 use crate::error::GradeError;
 use crate::lab::installed;
 use crate::lab::own_scenarios;
@@ -154,11 +155,23 @@ pub(crate) struct MergeArgs {
 pub(crate) struct ScaleArgs {
     /// In the gradebook, fit the points to the maximum of that column: 12 of 15 become 80 of 100
     #[arg(long, requires = "out")]
-    pub(crate) scale: bool,
+    scale: bool,
 
     /// In the gradebook, write the points as they are, even if that column has another maximum
     #[arg(long, requires = "out", conflicts_with = "scale")]
-    pub(crate) no_scale: bool,
+    no_scale: bool,
+}
+
+impl ScaleArgs {
+    pub(crate) fn choice(&self) -> Option<Scaling> {
+        if self.scale {
+            Some(Scaling::On)
+        } else if self.no_scale {
+            Some(Scaling::Off)
+        } else {
+            None
+        }
+    }
 }
 
 /// Writes the students' version of the lab: the framework, the battery, grade.sh, the student

@@ -1,9 +1,9 @@
 //! Chooses the students that a command grades. Those with the same upload are graded once.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::num::NonZeroU64;
 use std::path::Path;
 
-use crate::commands::cli::GradeArgs;
 use crate::commands::grade::course::{Entry, Work};
 use crate::error::GradeError;
 use crate::run::shard::{self, Shard};
@@ -31,17 +31,19 @@ pub(super) fn sent_names(groups: &[Group]) -> BTreeSet<String> {
 }
 
 /// Returns the groups to grade, and their shard if the command grades only a share of the class.
+/// `share` and `share_count` are the flags `--shard` and `--shards`.
 pub(super) fn choose(
-    args: &GradeArgs,
     folder: &Path,
     entries: Vec<Entry>,
     is_one: bool,
+    share: Option<Shard>,
+    share_count: Option<NonZeroU64>,
 ) -> Result<(Vec<Group>, Option<Shard>), GradeError> {
     let mut groups = by_upload(entries);
     // Ignore the shard variables of job arrays and CI if the job names a single submission.
     let has_several = 1 < groups.iter().filter(|group| group.is_sent()).count();
     let variable = |name: &str| if has_several { std::env::var(name).ok() } else { None };
-    let (shard, source) = shard::find(args.shard, args.shards, variable)?;
+    let (shard, source) = shard::find(share, share_count, variable)?;
     if let Some(source) = source {
         remark!("share   {shard} ({source}); `--shard 1/1` grades all submissions");
     }

@@ -137,8 +137,8 @@ fn grade_folder(args: &GradeArgs, ledger: &mut Transaction) -> Result<u8, GradeE
     if let Some(wanted) = &args.column {
         publish::name_column(ledger, roster.as_ref(), wanted)?;
     }
-    publish::scale::remember(ledger, roster.as_ref(), &args.scaling)?;
-    let (mut groups, shard) = groups::choose(args, folder, entries, is_one)?;
+    publish::scale::remember(ledger, roster.as_ref(), args.scaling.choice())?;
+    let (mut groups, shard) = groups::choose(folder, entries, is_one, args.shard, args.shards)?;
     if shard.is_some() && !is_one && old.is_none() && settings.has_own_secret() {
         return Err(secret::not_shared());
     }

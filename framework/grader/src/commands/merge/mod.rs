@@ -18,6 +18,13 @@ pub(crate) fn merge(args: &MergeArgs) -> Result<u8, GradeError> {
     if args.results.iter().any(|results| results.is_file() || results.join(FILE).exists()) {
         stress_runs::merge_stress_runs(args)
     } else {
-        term::merge_gradings(args)
+        term::merge(&term::Request {
+            results: &args.results,
+            out: args.out.as_deref(),
+            roster: args.roster.as_deref(),
+            column: args.column.as_deref(),
+            scaling: args.scaling.choice(),
+            overwrites: args.overwrite,
+        })
     }
 }

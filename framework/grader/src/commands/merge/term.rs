@@ -1,14 +1,14 @@
 //! Merges gradings: the shares or copies of one deadline, or the deadlines of an academic term.
 
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 use super::copies::{Differences, joined_lineage};
 use super::deadlines::{Deadline, ORDER, Term, folders_in};
 use super::places;
 use super::shares::Shares;
 use super::source::{Role, Source};
-use crate::commands::cli::MergeArgs;
 use crate::commands::outcome::Outcome;
+use crate::commands::publish::scale::Scaling;
 use crate::commands::publish::{self, Published, edits::edits_in};
 use crate::error::GradeError;
 use crate::reports::closing::{Commands, Todo};
@@ -22,6 +22,17 @@ use crate::students::roster::Roster;
 use crate::support::files::write_bytes;
 use crate::support::print::{self, remark};
 
+/// The folders to merge, and the flags for the result.
+pub(crate) struct Request<'a> {
+    pub(crate) results: &'a [PathBuf],
+    /// Without this folder, the merge only prints a table.
+    pub(crate) out: Option<&'a Path>,
+    pub(crate) roster: Option<&'a Path>,
+    pub(crate) column: Option<&'a str>,
+    pub(crate) scaling: Option<Scaling>,
+    pub(crate) overwrites: bool,
+}
+
 /// The folders that the command line names.
 struct Named {
     deadlines: Vec<Vec<Source>>,
@@ -31,21 +42,21 @@ struct Named {
     edits: Vec<Todo>,
 }
 
-pub(super) fn merge_gradings(args: &MergeArgs) -> Result<u8, GradeError> {
+pub(crate) fn merge(request: &Request<'_>) -> Result<u8, GradeError> {
     let show = |reports: &[Report]| {
         print::out(class::text(reports));
         results::worst_code(reports)
     };
-    let Some(out) = &args.out else { return Ok(show(&merge_for_table(args)?)) };
-    let published = Transaction::run(out, &args.results, |ledger| merge_into(ledger, args))?;
+    let Some(out) = request.out else { return Ok(show(&merge_for_table(request)?)) };
+    let published = Transaction::run(out, request.results, |ledger| merge_into(ledger, request))?;
     let code = show(&published.reports);
     published.tell();
     Ok(code)
 }
 
-fn merge_for_table(args: &MergeArgs) -> Result<Vec<Report>, GradeError> {
-    let _locks = Lock::all(&args.results, None)?;
-    let named = read(args)?;
+fn merge_for_table(request: &Request<'_>) -> Result<Vec<Report>, GradeError> {
+    let _locks = Lock::all(request.results, None)?;
+    let named = read(request)?;
     named.edits.iter().for_each(|edit| remark!("note    {}", edit.what));
     let term = places::term(named.deadlines, Vec::new())?;
     for Deadline { shares, .. } in &term.deadlines {
@@ -64,12 +75,12 @@ fn merge_for_table(args: &MergeArgs) -> Result<Vec<Report>, GradeError> {
     Ok(reports)
 }
 
-fn read(args: &MergeArgs) -> Result<Named, GradeError> {
+fn read(request: &Request<'_>) -> Result<Named, GradeError> {
     let mut sources = Vec::new();
     let mut terms = Vec::new();
     let mut edits = Vec::new();
-    let out = args.out.as_ref().and_then(|out| out.canonicalize().ok());
-    for folder in &args.results {
+    let out = request.out.and_then(|out| out.canonicalize().ok());
+    for folder in request.results {
         let is_out = out.is_some() && folder.canonicalize().ok() == out;
         let role = if is_out { Role::Out } else { Role::Named };
         let copies = folders_in(&folder.join(DEADLINES));
@@ -115,8 +126,8 @@ fn merge_decisions(terms: &[Source]) -> Result<Decisions, GradeError> {
     Ok(decisions)
 }
 
-fn merge_into(ledger: &mut Transaction, args: &MergeArgs) -> Result<Published, GradeError> {
-    let mut named = read(args)?;
+fn merge_into(ledger: &mut Transaction, request: &Request<'_>) -> Result<Published, GradeError> {
+    let mut named = read(request)?;
     let edits = std::mem::take(&mut named.edits);
     let before = publish::lines(ledger)?;
     let was_term = !folders_in(&ledger.path(DEADLINES)).is_empty();
@@ -139,10 +150,10 @@ fn merge_into(ledger: &mut Transaction, args: &MergeArgs) -> Result<Published, G
     }
 
     let mut outcome = Outcome {
-        overwrites: args.overwrite,
+        overwrites: request.overwrites,
         is_merge: true,
         todos: edits,
-        names_column: args.column.is_some(),
+        names_column: request.column.is_some(),
         ..Outcome::default()
     };
     if is_term {
@@ -161,7 +172,7 @@ fn merge_into(ledger: &mut Transaction, args: &MergeArgs) -> Result<Published, G
         outcome.reasons.of_all =
             (!before.is_empty()).then(|| "the merge has other results".to_owned());
     }
-    if let Some(path) = &args.roster {
+    if let Some(path) = request.roster {
         let mut roster = Roster::read(path)?;
         outcome.export = Some(roster.fingerprint());
         // Keep the columns that the instructor added to the old roster. A later grading uses this
@@ -171,7 +182,7 @@ fn merge_into(ledger: &mut Transaction, args: &MergeArgs) -> Result<Published, G
         }
         ledger.write(ROSTER, &roster.bytes)?;
     }
-    publish::remember_column(ledger, args.column.as_deref(), &args.scaling)?;
+    publish::remember_column(ledger, request.column, request.scaling)?;
     publish::publish(ledger, &before, outcome)
 }
 

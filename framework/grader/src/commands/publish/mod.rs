@@ -17,7 +17,6 @@ mod unsure;
 
 use std::fs;
 
-use crate::commands::cli::ScaleArgs;
 use crate::commands::merge::deadlines::Term;
 use crate::commands::outcome::Outcome;
 use crate::error::GradeError;
@@ -33,6 +32,7 @@ use crate::support::print::{self, remark};
 use deadline::{adopt_old_gradebook, students};
 use draft::Draft;
 use listing::{changed_settings, outdated_lines};
+use scale::Scaling;
 
 /// Reads the students' reports with their decisions applied, before the command changes anything.
 pub(crate) fn lines(ledger: &Transaction) -> Result<Vec<Report>, GradeError> {
@@ -60,9 +60,9 @@ pub(crate) fn name_column(
 pub(crate) fn remember_column(
     ledger: &mut Transaction,
     column: Option<&str>,
-    scaling: &ScaleArgs,
+    scaling: Option<Scaling>,
 ) -> Result<(), GradeError> {
-    if column.is_none() && !scaling.scale && !scaling.no_scale {
+    if column.is_none() && scaling.is_none() {
         return Ok(());
     }
     let roster = match Roster::kept_at(&ledger.path(ROSTER))? {

@@ -3,7 +3,6 @@
 use std::fs;
 use std::path::Path;
 
-use crate::commands::cli::ScaleArgs;
 use crate::error::GradeError;
 use crate::reports::closing::Todo;
 use crate::reports::number;
@@ -13,23 +12,29 @@ use crate::results::ledger::{SCALE, Transaction};
 use crate::students::lms::GradeColumn;
 use crate::students::roster::Roster;
 
+/// Whether a gradebook fits the points to the maximum of its column.
+#[derive(Clone, Copy, Debug)]
+pub(crate) enum Scaling {
+    On,
+    Off,
+}
+
 pub(crate) fn remember(
     ledger: &mut Transaction,
     roster: Option<&Roster>,
-    args: &ScaleArgs,
+    scaling: Option<Scaling>,
 ) -> Result<(), GradeError> {
-    if args.scale {
-        if roster.is_none_or(|it| it.layout.import.is_none()) {
-            return Err(GradeError::usage(
+    match scaling {
+        Some(Scaling::On) if roster.is_none_or(|it| it.layout.import.is_none()) => {
+            Err(GradeError::usage(
                 "--scale needs the export of a learning platform",
                 "the same command with an export as --roster",
-            ));
+            ))
         }
-        ledger.write(SCALE, b"yes\n")?;
-    } else if args.no_scale {
-        ledger.write(SCALE, b"no\n")?;
+        Some(Scaling::On) => ledger.write(SCALE, b"yes\n"),
+        Some(Scaling::Off) => ledger.write(SCALE, b"no\n"),
+        None => Ok(()),
     }
-    Ok(())
 }
 
 /// Empties the scale file if an undo would remove it. Without the file, a merge would take the
