@@ -9,9 +9,10 @@
 //! 4. `results`: logs the runs, computes the points, and keeps the history of a results folder.
 //! 5. `reports`: tables, pages, and the files that other programs read.
 //!
-//! `commands` is on top of these steps. Below them, `lab` finds the lab and reads its points file,
-//! and `support` has small tools. `error` lists all errors, and `exit_code` has one match that
-//! gives each error its code.
+//! `course` is on top of these steps. It has the logic of a class: whose upload counts, and how
+//! results are published, merged and taken back. `commands` parses the flags and calls the rest.
+//! Below the steps, `lab` finds the lab and reads its points file, and `support` has small tools.
+//! `error` lists all errors, and `exit_code` has one match that gives each error its code.
 //!
 //! The grader deliberately does not depend on student code, or on the runtime that executes it. It
 //! must be able to distrust both, so it shares only three crates with a battery process:
@@ -23,6 +24,7 @@
 
 mod build;
 mod commands;
+mod course;
 mod error;
 mod exit_code;
 mod lab;

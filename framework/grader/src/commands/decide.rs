@@ -1,10 +1,10 @@
 //! Applies the instructor's edits of `decisions.csv` in a results folder, and the flags for its
 //! gradebook. This needs no submissions, and runs no test.
 
-use super::outcome::Outcome;
-use super::publish;
 use crate::commands::cli::DecideArgs;
-use crate::commands::undo::records_in;
+use crate::course::outcome::Outcome;
+use crate::course::publish;
+use crate::course::undo::records_in;
 use crate::error::GradeError;
 use crate::exit_code;
 use crate::results::ledger::Transaction;

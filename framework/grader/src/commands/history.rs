@@ -1,7 +1,7 @@
 //! Shows the commands that have changed a folder of results, and the settings that it remembers.
 
 use crate::commands::cli::HistoryArgs;
-use crate::commands::undo::records_in;
+use crate::course::undo::records_in;
 use crate::error::GradeError;
 use crate::exit_code;
 use crate::results::ledger::{COLUMN, ROSTER, SETTINGS, Settings};

@@ -17,7 +17,7 @@ use crate::commands::merge;
 use crate::commands::mutants;
 use crate::commands::replay;
 use crate::commands::stress;
-use crate::commands::undo;
+use crate::course::undo;
 use crate::error::GradeError;
 use crate::exit_code;
 use crate::lab::installed;

@@ -97,7 +97,7 @@ fn circles(uses: &Uses) -> Vec<&str> {
 
 #[test]
 fn no_module_of_the_grader_uses_itself_through_others() {
-    assert_no_circle("src", ["commands::merge", "results"]);
+    assert_no_circle("src", ["course::merge", "results"]);
 }
 
 #[test]

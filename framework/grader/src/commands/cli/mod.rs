@@ -14,7 +14,7 @@ use std::path::PathBuf;
 use clap::{Args, Parser, Subcommand};
 
 use crate::build::{self, Subject, extended};
-use crate::commands::publish::scale::Scaling;
+use crate::course::publish::scale::Scaling;
 use crate::error::GradeError;
 use crate::lab::installed;
 use crate::lab::own_scenarios;

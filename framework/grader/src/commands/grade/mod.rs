@@ -7,11 +7,8 @@
 
 mod batches;
 mod builds;
-mod changes;
 mod copies;
-mod course;
 pub(crate) mod effort;
-mod groups;
 pub(crate) mod recall;
 pub(crate) mod runs;
 mod secret;
@@ -25,10 +22,12 @@ use std::sync::Arc;
 use lab_record::Clock;
 
 use crate::commands::cli::{GradeArgs, Profile};
-use crate::commands::grade::course::{Course, Request, Work};
-use crate::commands::merge::deadlines::Term;
-use crate::commands::outcome::Outcome;
-use crate::commands::publish;
+use crate::course::changes::{self, Graded};
+use crate::course::entries::{Course, Request, Work};
+use crate::course::groups::{self, Group, sent_names};
+use crate::course::join::deadlines::Term;
+use crate::course::outcome::Outcome;
+use crate::course::publish;
 use crate::error::GradeError;
 use crate::exit_code;
 use crate::reports::{autolab, class, files, terminal};
@@ -43,8 +42,6 @@ use crate::students::roster::Roster;
 use crate::support::interrupt::interrupted;
 use crate::support::print::{self, remark, say};
 use builds::Builder;
-use changes::Graded;
-use groups::{Group, sent_names};
 use runs::make_runs;
 use setting::Setting;
 use submission::Submission;

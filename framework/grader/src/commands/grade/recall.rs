@@ -4,9 +4,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use super::course::Entry;
 use super::secret::{self, Chosen};
 use crate::commands::cli::{BatteryArgs, GradeArgs};
+use crate::course::entries::Entry;
 use crate::error::GradeError;
 use crate::lab::points::{self, Grading, part_of};
 use crate::lab::version;

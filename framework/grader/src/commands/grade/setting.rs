@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 
 use super::copies::Reference;
 use crate::build::workspace::{Framework, no_files};
-use crate::commands::grade::course::{Entry, Work};
+use crate::course::entries::{Entry, Work};
 use crate::error::GradeError;
 use crate::results::ledger::Transaction;
 use crate::results::{Head, Report, SOURCES, Status};

@@ -1,15 +1,10 @@
 //! Combines results: the stress runs of several machines, the shares of a class that were graded
 //! separately, or the deadlines of an academic term.
 
-mod copies;
-pub(crate) mod deadlines;
-mod places;
-mod shares;
-mod source;
 mod stress_runs;
-mod term;
 
 use crate::commands::cli::MergeArgs;
+use crate::course::merge::{self, Request};
 use crate::error::GradeError;
 use crate::results::FILE;
 
@@ -18,7 +13,7 @@ pub(crate) fn merge(args: &MergeArgs) -> Result<u8, GradeError> {
     if args.results.iter().any(|results| results.is_file() || results.join(FILE).exists()) {
         stress_runs::merge_stress_runs(args)
     } else {
-        term::merge(&term::Request {
+        merge::merge(&Request {
             results: &args.results,
             out: args.out.as_deref(),
             roster: args.roster.as_deref(),

@@ -11,7 +11,7 @@ use super::setting::{Setting, Taken};
 use crate::build::compile::Diagnosis;
 use crate::build::submission::Built;
 use crate::build::workspace::NotBuilt;
-use crate::commands::grade::course::Entry;
+use crate::course::entries::Entry;
 use crate::error::GradeError;
 use crate::lab::points::Grading;
 use crate::reports::files;

@@ -11,19 +11,19 @@ use crate::results::ledger::{
 use crate::results::{self, Decisions, Head, Report};
 use crate::students::roster::Roster;
 
-pub(super) struct Source {
-    pub(super) folder: PathBuf,
-    pub(super) role: Role,
-    pub(super) lines: Vec<Line>,
+pub(crate) struct Source {
+    pub(crate) folder: PathBuf,
+    pub(crate) role: Role,
+    pub(crate) lines: Vec<Line>,
     /// The full names of all its tests.
-    pub(super) tests: BTreeSet<String>,
-    pub(super) decisions: Decisions,
-    pub(super) lineage: Lineage,
-    pub(super) roster: Option<Roster>,
+    pub(crate) tests: BTreeSet<String>,
+    pub(crate) decisions: Decisions,
+    pub(crate) lineage: Lineage,
+    pub(crate) roster: Option<Roster>,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum Role {
+pub(crate) enum Role {
     /// The command line names the folder as an input.
     Named,
     /// The folder is the merge's output.
@@ -34,14 +34,14 @@ pub(super) enum Role {
 
 /// The results of one student, before any decision is applied.
 #[derive(Clone)]
-pub(super) struct Line {
-    pub(super) folder: PathBuf,
-    pub(super) head: Head,
-    pub(super) report: Report,
+pub(crate) struct Line {
+    pub(crate) folder: PathBuf,
+    pub(crate) head: Head,
+    pub(crate) report: Report,
 }
 
 impl Role {
-    pub(super) fn decisions(self, folder: &Path) -> Result<Decisions, GradeError> {
+    pub(crate) fn decisions(self, folder: &Path) -> Result<Decisions, GradeError> {
         match self {
             Role::Named => Decisions::settled(folder),
             Role::Out => Decisions::edited(folder),
@@ -52,7 +52,7 @@ impl Role {
 
 impl Source {
     /// Reads the results folder of one deadline.
-    pub(super) fn read(folder: &Path, role: Role) -> Result<Self, GradeError> {
+    pub(crate) fn read(folder: &Path, role: Role) -> Result<Self, GradeError> {
         let mut reports = results::reports(folder)?;
         Similarities::read(&folder.join(SIMILARITIES))?.mark(&mut reports);
         Settings::mark_outdated(&folder.join(SETTINGS), &mut reports)?;
@@ -61,7 +61,7 @@ impl Source {
         Source::new(folder, role, reports, decisions)
     }
 
-    pub(super) fn new(
+    pub(crate) fn new(
         folder: &Path,
         role: Role,
         reports: Vec<Report>,
@@ -84,24 +84,24 @@ impl Source {
         Ok(Source { folder: folder.to_owned(), role, lines, tests, decisions, lineage, roster })
     }
 
-    pub(super) fn graded(&self) -> impl Iterator<Item = &Line> {
+    pub(crate) fn graded(&self) -> impl Iterator<Item = &Line> {
         self.lines.iter().filter(|line| !line.report.status.is_absent())
     }
 
     /// The key of its column in the gradebook of the course.
-    pub(super) fn column(&self) -> Option<&String> {
+    pub(crate) fn column(&self) -> Option<&String> {
         let roster = self.roster.as_ref().filter(|roster| roster.layout.is_of_course)?;
         let heading = fs::read_to_string(self.folder.join(COLUMN)).ok()?;
         Some(&roster.column_as_before(&heading).ok()?.key)
     }
 
-    pub(super) fn shown(&self) -> String {
+    pub(crate) fn shown(&self) -> String {
         format!("`{}`", self.folder.display())
     }
 }
 
 /// The sources whose version of `part` no other source supersedes.
-pub(super) fn latest<'a>(
+pub(crate) fn latest<'a>(
     sources: impl IntoIterator<Item = &'a Source>,
     part: Part<'_>,
 ) -> Vec<&'a Source> {

@@ -4,26 +4,26 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::num::NonZeroU64;
 use std::path::Path;
 
-use crate::commands::grade::course::{Entry, Work};
+use crate::course::entries::{Entry, Work};
 use crate::error::GradeError;
 use crate::run::shard::{self, Shard};
 use crate::support::print::remark;
 
 /// The students who share one upload. Most groups have a single member.
-pub(super) struct Group {
+pub(crate) struct Group {
     /// The member in whose folder the runs happen.
-    pub(super) first: Entry,
-    pub(super) others: Vec<Entry>,
+    pub(crate) first: Entry,
+    pub(crate) others: Vec<Entry>,
 }
 
 impl Group {
-    pub(super) fn is_sent(&self) -> bool {
+    pub(crate) fn is_sent(&self) -> bool {
         matches!(self.first.work, Work::Sent(_))
     }
 }
 
 /// The students whose uploads the command names.
-pub(super) fn sent_names(groups: &[Group]) -> BTreeSet<String> {
+pub(crate) fn sent_names(groups: &[Group]) -> BTreeSet<String> {
     let sent = groups.iter().filter(|group| group.is_sent());
     sent.flat_map(|it| it.others.iter().chain([&it.first]))
         .map(|entry| entry.name.clone())
@@ -32,7 +32,7 @@ pub(super) fn sent_names(groups: &[Group]) -> BTreeSet<String> {
 
 /// Returns the groups to grade, and their shard if the command grades only a share of the class.
 /// `share` and `share_count` are the flags `--shard` and `--shards`.
-pub(super) fn choose(
+pub(crate) fn choose(
     folder: &Path,
     entries: Vec<Entry>,
     is_one: bool,

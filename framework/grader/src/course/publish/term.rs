@@ -6,7 +6,7 @@ use std::path::Path;
 
 use super::draft::Draft;
 use super::scale;
-use crate::commands::merge::deadlines::{Deadline, Joined, Term};
+use crate::course::join::deadlines::{Deadline, Joined, Term};
 use crate::error::GradeError;
 use crate::reports::caveats::explain_to_students;
 use crate::reports::closing::{Commands, Todo};

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use crate::commands::outcome::Outcome;
+use crate::course::outcome::Outcome;
 use crate::error::GradeError;
 use crate::reports::closing::Closing;
 use crate::reports::gradebook::{Gradebook, Sheet};

@@ -17,8 +17,8 @@ mod unsure;
 
 use std::fs;
 
-use crate::commands::merge::deadlines::Term;
-use crate::commands::outcome::Outcome;
+use crate::course::join::deadlines::Term;
+use crate::course::outcome::Outcome;
 use crate::error::GradeError;
 use crate::lab::installed;
 use crate::reports::changes;

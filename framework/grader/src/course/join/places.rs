@@ -33,7 +33,7 @@ const SIGNS: [fn(&Source, &Source) -> bool; 4] = [
 ];
 
 /// Groups the folders by deadline, in the order of the command line.
-pub(super) fn by_deadline(named: Vec<Source>) -> Vec<Vec<Source>> {
+pub(crate) fn by_deadline(named: Vec<Source>) -> Vec<Vec<Source>> {
     let mut groups: Vec<Vec<Source>> = Vec::new();
     for source in named {
         let fits = |it: &&mut Vec<Source>| {
@@ -47,7 +47,7 @@ pub(super) fn by_deadline(named: Vec<Source>) -> Vec<Vec<Source>> {
     groups
 }
 
-pub(super) fn term(groups: Vec<Vec<Source>>, copies: Vec<Source>) -> Result<Term, GradeError> {
+pub(crate) fn term(groups: Vec<Vec<Source>>, copies: Vec<Source>) -> Result<Term, GradeError> {
     let taken: Vec<String> = copies.iter().map(|copy| name_of(&copy.folder)).collect();
     let mut names = FreeNames::except(taken.iter().map(String::as_str));
     let deadlines = places(groups, copies).into_iter().map(|place| place.deadline(&mut names));

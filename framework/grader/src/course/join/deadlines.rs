@@ -25,13 +25,13 @@ use crate::support::print::some_of;
 use crate::support::text::{folded, letters};
 
 /// The file that lists the names of the deadlines, in the order in which they were merged.
-pub(super) const ORDER: &str = ".order";
+pub(crate) const ORDER: &str = ".order";
 
 pub(crate) struct Deadline {
     /// The deadline's name, which consists of its parts: `2D-2X`.
     pub(crate) name: String,
     /// Its name in the term before this merge.
-    pub(super) former_name: Option<String>,
+    pub(crate) former_name: Option<String>,
     pub(crate) tests: BTreeSet<String>,
     pub(crate) shares: Shares,
 }
@@ -52,7 +52,7 @@ pub(crate) struct Joined {
 }
 
 /// The folders in the `deadlines` of a term. Empty if there is no such folder.
-pub(super) fn folders_in(deadlines: &Path) -> Vec<PathBuf> {
+pub(crate) fn folders_in(deadlines: &Path) -> Vec<PathBuf> {
     let order = fs::read_to_string(deadlines.join(ORDER)).unwrap_or_default();
     let mut names = names_in(deadlines);
     names.sort_by_key(|name| order.lines().position(|line| line == name));
@@ -60,7 +60,7 @@ pub(super) fn folders_in(deadlines: &Path) -> Vec<PathBuf> {
     folders.filter(|folder| folder.join("scores.csv").exists()).collect()
 }
 
-pub(super) fn name_of(copy: &Path) -> String {
+pub(crate) fn name_of(copy: &Path) -> String {
     copy.file_name().unwrap_or_default().to_string_lossy().into_owned()
 }
 

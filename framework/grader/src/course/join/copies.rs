@@ -12,18 +12,18 @@ use crate::results::ledger::{EXPORTS, Exports, Lineage, Part, ROSTER};
 use crate::results::{Decisions, FILE, Report};
 use crate::students::intake::shown;
 
-pub(super) type Candidate<'a> = (&'a Source, &'a Line);
+pub(crate) type Candidate<'a> = (&'a Source, &'a Line);
 
 /// Collects the differences between the folders, as messages that show both values.
 #[derive(Default)]
-pub(super) struct Differences {
+pub(crate) struct Differences {
     settled: Vec<String>,
     conflicts: Vec<String>,
 }
 
 impl Differences {
     /// The results that count for one student.
-    pub(super) fn line<'a>(&mut self, all: &[Candidate<'a>]) -> Option<Candidate<'a>> {
+    pub(crate) fn line<'a>(&mut self, all: &[Candidate<'a>]) -> Option<Candidate<'a>> {
         let name = &all.first()?.1.report.submission;
         let sources = latest(all.iter().map(|(source, _)| *source), Part::Results(name));
         let mut open = all.to_vec();
@@ -54,7 +54,7 @@ impl Differences {
         Some(chosen)
     }
 
-    pub(super) fn decisions(&mut self, sources: &[Source]) -> Decisions {
+    pub(crate) fn decisions(&mut self, sources: &[Source]) -> Decisions {
         let first = sources.iter().find(|source| source.role == Role::Out).or(sources.first());
         let mut merged = first.map(|source| source.decisions.clone()).unwrap_or_default();
         let subjects: BTreeSet<_> =
@@ -91,7 +91,7 @@ impl Differences {
     /// Chooses the folder whose roster counts. It is a conflict if the instructor has added
     /// different cells to another current roster, because the next grading would silently revert
     /// them.
-    pub(super) fn roster<'a>(&mut self, sources: &[&'a Source]) -> Option<&'a Source> {
+    pub(crate) fn roster<'a>(&mut self, sources: &[&'a Source]) -> Option<&'a Source> {
         let with_roster = sources.iter().copied().filter(|it| it.roster.is_some());
         let mut open = latest(latest(with_roster, Part::AddedColumns), Part::File(ROSTER));
         open.sort_by_cached_key(|it| Exports::read(&it.folder.join(EXPORTS)).ok()?.time());
@@ -116,7 +116,7 @@ impl Differences {
     }
 
     /// Fails if there are conflicts. Otherwise returns the notes about the resolved differences.
-    pub(super) fn end(self) -> Result<Vec<String>, GradeError> {
+    pub(crate) fn end(self) -> Result<Vec<String>, GradeError> {
         GradeError::if_conflicts(
             "the folders disagree, and none of them is the later one",
             &self.conflicts,
@@ -126,7 +126,7 @@ impl Differences {
     }
 }
 
-pub(super) fn joined_lineage(sources: &[Source]) -> Lineage {
+pub(crate) fn joined_lineage(sources: &[Source]) -> Lineage {
     let mut lineage = Lineage::default();
     sources.iter().for_each(|source| lineage.join(&source.lineage));
     lineage

@@ -2,8 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use crate::commands::grade::course::Entry;
-use crate::commands::outcome::Outcome;
+use crate::course::entries::Entry;
+use crate::course::outcome::Outcome;
 use crate::error::GradeError;
 use crate::reports::closing::Todo;
 use crate::results::ledger::Transaction;
@@ -11,14 +11,14 @@ use crate::results::{Doubt, Report, Status, Workplace};
 use crate::support::print::{remark, some_of};
 
 /// The results of one student, after all runs.
-pub(super) struct Graded<'a> {
-    pub(super) entry: &'a Entry,
-    pub(super) report: Report,
-    pub(super) place: Workplace,
+pub(crate) struct Graded<'a> {
+    pub(crate) entry: &'a Entry,
+    pub(crate) report: Report,
+    pub(crate) place: Workplace,
 }
 
 /// Prints why runs will be repeated. The grader calls this before it builds any submission.
-pub(super) fn announce(students: &[(&Entry, Workplace)]) {
+pub(crate) fn announce(students: &[(&Entry, Workplace)]) {
     let mut by_settings = BTreeMap::<String, Vec<&str>>::new();
     for (entry, place) in students {
         let Some(change) = &place.change else { continue };
@@ -37,7 +37,7 @@ pub(super) fn announce(students: &[(&Entry, Workplace)]) {
 /// Adds the new results to the transaction. A student who was not graded because the machine failed
 /// keeps the old results. `outdated` has the students whose old results are not for their latest
 /// upload.
-pub(super) fn include(
+pub(crate) fn include(
     students: Vec<Graded<'_>>,
     ledger: &mut Transaction,
     outdated: &mut BTreeMap<String, Doubt>,

@@ -2,14 +2,14 @@
 
 use std::path::{Path, PathBuf};
 
-use super::copies::{Differences, joined_lineage};
-use super::deadlines::{Deadline, ORDER, Term, folders_in};
-use super::places;
-use super::shares::Shares;
-use super::source::{Role, Source};
-use crate::commands::outcome::Outcome;
-use crate::commands::publish::scale::Scaling;
-use crate::commands::publish::{self, Published, edits::edits_in};
+use super::join::copies::{Differences, joined_lineage};
+use super::join::deadlines::{Deadline, ORDER, Term, folders_in};
+use super::join::places;
+use super::join::shares::Shares;
+use super::join::source::{Role, Source};
+use crate::course::outcome::Outcome;
+use crate::course::publish::scale::Scaling;
+use crate::course::publish::{self, Published, edits::edits_in};
 use crate::error::GradeError;
 use crate::reports::closing::{Commands, Todo};
 use crate::reports::{class, files, mixed};

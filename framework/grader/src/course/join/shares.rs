@@ -21,7 +21,7 @@ use crate::support::print::remark;
 /// The results of one deadline. Each student counts once.
 pub(crate) struct Shares {
     lines: Vec<Line>,
-    pub(super) decisions: Decisions,
+    pub(crate) decisions: Decisions,
     pub(crate) roster: Option<Roster>,
     /// Messages about the resolved differences between the folders.
     notes: Vec<String>,
@@ -35,7 +35,7 @@ pub(crate) struct Shares {
 
 impl Shares {
     /// Takes the results of a single folder, for which there is nothing to compare.
-    pub(super) fn of_one(Source { folder, lines, decisions, lineage, roster, .. }: Source) -> Self {
+    pub(crate) fn of_one(Source { folder, lines, decisions, lineage, roster, .. }: Source) -> Self {
         Shares {
             settings: folder.join(SETTINGS),
             scale: folder.join(SCALE),
@@ -48,7 +48,7 @@ impl Shares {
         }
     }
 
-    pub(super) fn of(sources: &[Source]) -> Result<Self, GradeError> {
+    pub(crate) fn of(sources: &[Source]) -> Result<Self, GradeError> {
         let mut differences = Differences::default();
         let mut chosen: Vec<Candidate<'_>> =
             by_student(sources)?.iter().filter_map(|all| differences.line(all)).collect();
@@ -114,12 +114,12 @@ impl Shares {
     }
 
     /// Prints the differences between the folders.
-    pub(super) fn tell(&self) {
+    pub(crate) fn tell(&self) {
         self.notes.iter().for_each(|note| remark!("note    {note}"));
     }
 
     /// An item for each share that none of the folders has.
-    pub(super) fn missing(&self) -> Vec<Todo> {
+    pub(crate) fn missing(&self) -> Vec<Todo> {
         let shards = self.lines.iter().filter_map(|line| line.head.shard.as_ref()?.parse().ok());
         let shards: Vec<Shard> = shards.collect();
         let count = shards.first().map_or(0, |shard| shard.count);
@@ -137,12 +137,12 @@ impl Shares {
     }
 
     /// The students' reports, without the decisions.
-    pub(super) fn computed(&self) -> impl Iterator<Item = &Report> {
+    pub(crate) fn computed(&self) -> impl Iterator<Item = &Report> {
         self.lines.iter().map(|line| &line.report)
     }
 
     /// The name and the folder of each student.
-    pub(super) fn folders(&self) -> impl Iterator<Item = (&String, &PathBuf)> {
+    pub(crate) fn folders(&self) -> impl Iterator<Item = (&String, &PathBuf)> {
         self.lines.iter().map(|line| (&line.report.submission, &line.folder))
     }
 
@@ -156,7 +156,7 @@ impl Shares {
     }
 
     /// The name and the content of each hidden file of the merged folder.
-    pub(super) fn records(&self) -> Result<Vec<(&'static str, Vec<u8>)>, GradeError> {
+    pub(crate) fn records(&self) -> Result<Vec<(&'static str, Vec<u8>)>, GradeError> {
         let mut records = vec![(LINEAGE, self.lineage.bytes())];
         records.extend(Similarities::bytes_of(self.computed()).map(|bytes| (SIMILARITIES, bytes)));
         for name in [SETTINGS, SECRET, ROSTER, COLUMN, SCALE, OVERWRITTEN] {
