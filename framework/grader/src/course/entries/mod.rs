@@ -8,6 +8,7 @@
 //! * `request`: the flags, and the roster that counts.
 //! * `students`: one `entry` for each student, whatever they have sent.
 //! * `attempts`: the upload that counts, if a student or a team has several.
+//! * `teams`: gives that upload to each member.
 //! * `dates`: checks that the export and the download describe the same uploads.
 //! * `lateness`: the uploads whose late penalty is not certain.
 //! * `notes`: warns the instructor where the roster and the download disagree.
@@ -21,6 +22,7 @@ mod locate;
 mod notes;
 mod request;
 mod students;
+mod teams;
 
 pub(crate) use entry::{Entry, Work};
 pub(crate) use request::Request;

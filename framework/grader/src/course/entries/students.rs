@@ -10,6 +10,7 @@ use super::entry::{Entry, Statement, Work, upload_key};
 use super::known::Known;
 use super::locate::{Located, locate};
 use super::request::{ChosenRoster, Request};
+use super::teams::{Assigned, assign_uploads};
 use super::{dates, notes};
 use crate::error::GradeError;
 use crate::reports::closing::Todo;
@@ -87,18 +88,14 @@ impl Course {
         let senders: BTreeSet<String> =
             entries.iter().filter(is_sender).map(|it| it.name.clone()).collect();
         let mut decisions = request.decisions(&entries)?;
-        let mut attempts = Attempts {
+        let attempts = Attempts {
             sent: &uploads.sent,
             graded: &graded,
             results: request.results,
             named: named.as_deref(),
-            is_class,
-            decisions: &mut decisions,
-            choices: Vec::new(),
-            todos: Vec::new(),
         };
-        attempts.choose(&mut entries)?;
-        let Attempts { choices, mut todos, .. } = attempts;
+        let Assigned { choices, mut todos } =
+            assign_uploads(&mut entries, &attempts, &mut decisions, is_class)?;
         // A decision may have given a student an upload that matched no row. Drop that upload's own
         // entry.
         let taken: BTreeSet<String> =

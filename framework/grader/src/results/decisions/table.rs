@@ -278,6 +278,14 @@ impl Decisions {
         rows.iter().fold(Decision::default(), |all, row| all.and(&row.decision))
     }
 
+    /// The attempt that is left for `subject` without the one that a command has named.
+    pub(crate) fn typed_attempt(&self, subject: &Subject) -> Option<String> {
+        let mut rows: Vec<&Row> = self.rows.iter().filter(|row| is_about(row, subject)).collect();
+        rows.retain(|row| !row.decision.has_reason(Decision::NAMED));
+        rows.sort_by_key(|row| row.is_adopted());
+        rows.iter().rev().find_map(|row| row.decision.attempt.clone())
+    }
+
     /// Records the attempt that a command has named. `None` withdraws the one named earlier.
     pub(crate) fn choose(&mut self, subject: &Subject, attempt: Option<String>) {
         self.withdraw(subject, Decision::NAMED, |decision| decision.attempt = None);
