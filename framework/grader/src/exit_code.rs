@@ -20,7 +20,7 @@ pub(crate) const NO_RESULTS: u8 = 123;
 pub(crate) const FRAMEWORK_ERROR: u8 = 124;
 pub(crate) const INTERRUPTED: u8 = 130;
 
-pub(crate) fn of_error(error: &GradeError) -> u8 {
+pub(crate) fn from_error(error: &GradeError) -> u8 {
     match error {
         GradeError::Config { .. }
         | GradeError::Usage { .. }
@@ -42,7 +42,7 @@ pub(crate) fn of_error(error: &GradeError) -> u8 {
     }
 }
 
-pub(crate) fn of_verdict(verdict: Verdict) -> u8 {
+pub(crate) fn from_verdict(verdict: Verdict) -> u8 {
     match verdict {
         Verdict::Pass => ALL_PASSED,
         Verdict::Fail | Verdict::Aborted => FAILED,

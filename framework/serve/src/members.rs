@@ -66,11 +66,12 @@ impl Members {
     /// no server in common, and a new folder may replace a lost one.
     pub(crate) fn are_strangers_to(&self, other: &Self) -> bool {
         let pairs = self.known.iter().zip(&other.known);
-        let mut of_both = pairs.filter(|(ours, theirs)| !ours.is_empty() && !theirs.is_empty());
+        let mut known_to_both =
+            pairs.filter(|(ours, theirs)| !ours.is_empty() && !theirs.is_empty());
         self.has_met_others()
             && other.has_met_others()
-            && of_both.clone().next().is_some()
-            && of_both.all(|(ours, theirs)| ours.is_disjoint(theirs))
+            && known_to_both.clone().next().is_some()
+            && known_to_both.all(|(ours, theirs)| ours.is_disjoint(theirs))
     }
 
     /// Records that `server` had this folder, and must never use it again.

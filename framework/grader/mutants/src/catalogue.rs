@@ -110,7 +110,7 @@ impl Catalogue {
 
     /// All mutants, each with its way to break a rule.
     pub fn mutants(&self) -> impl Iterator<Item = (&Break, &Mutant)> {
-        self.breaks.iter().flat_map(|of| of.mutants.iter().map(move |mutant| (of, mutant)))
+        self.breaks.iter().flat_map(|bug| bug.mutants.iter().map(move |mutant| (bug, mutant)))
     }
 }
 

@@ -63,7 +63,7 @@ fn a_change_that_does_not_match_is_refused() {
 fn a_good_catalogue_is_read() {
     let catalogue =
         Catalogue::read(workspace(GOOD, NO_VARIANTS).path()).expect("the catalogue is good");
-    let ids: Vec<_> = catalogue.breaks.iter().map(|of| (of.rule(), of.id.as_str())).collect();
+    let ids: Vec<_> = catalogue.breaks.iter().map(|bug| (bug.rule(), bug.id.as_str())).collect();
     assert_eq!(ids, [("E5", "E5a"), ("E5", "E5b")], "the manifest is not part of the catalogue");
     assert_eq!(catalogue.mutants().count(), 1, "one of the two has a mutant");
 }

@@ -39,7 +39,7 @@ fn setting(base: Base, krate: &str, setting: &str) -> String {
 
 /// The arguments that build the optimised framework. Its battery only lists the tests, so `crates`
 /// are not optimised.
-pub(super) fn of_framework<'a>(
+pub(super) fn for_framework<'a>(
     crates: impl Iterator<Item = &'a str>,
     features: Features,
 ) -> Vec<String> {
@@ -49,7 +49,7 @@ pub(super) fn of_framework<'a>(
 }
 
 /// The arguments that build the battery of a submission, on a machine with the target `host`.
-pub(super) fn of_submission(
+pub(super) fn for_submission(
     sources: &Sources,
     base: Base,
     features: Features,
@@ -69,12 +69,12 @@ pub(super) fn of_submission(
     args.extend(["--".to_owned(), format!("-C{level}"), format!("--emit=obj={OBJECT}")]);
     args.push("-Ccodegen-units=1".to_owned());
     args.extend(WITHOUT_ASSERTIONS.map(str::to_owned));
-    args.extend(of_binary(sources, host));
+    args.extend(binary_flags(sources, host));
     args
 }
 
 /// The arguments that build the battery of a mutant. The build is incremental.
-pub(super) fn of_mutant(
+pub(super) fn for_mutant(
     sources: &Sources,
     base: Base,
     features: Features,
@@ -95,12 +95,12 @@ pub(super) fn of_mutant(
     args.extend(["--".to_owned(), format!("-C{level}")]);
     args.extend(["-Cincremental=target/battery", "-Ccodegen-units=256"].map(str::to_owned));
     args.extend(WITHOUT_ASSERTIONS.map(str::to_owned));
-    args.extend(of_binary(sources, host));
+    args.extend(binary_flags(sources, host));
     args
 }
 
 /// The compiler's flags for the binary of every battery with `sources`.
-fn of_binary(sources: &Sources, host: &str) -> Vec<String> {
+fn binary_flags(sources: &Sources, host: &str) -> Vec<String> {
     let mut flags = Vec::new();
     // By default, a macOS binary only refers to the line tables in its object files. Those files
     // are removed with the copy of the workspace, so the tables must be packed.

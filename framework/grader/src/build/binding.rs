@@ -22,7 +22,7 @@ const SERVICES: [(&str, Option<&str>, &str); 4] = [
 ];
 
 /// The source for a hand-out whose tests run these `crates`.
-pub(crate) fn of_hand_out(crates: &[&str]) -> String {
+pub(crate) fn for_hand_out(crates: &[&str]) -> String {
     source(crates, r#"Some(include_str!("../grading.toml"))"#)
 }
 
@@ -114,7 +114,7 @@ mod tests {
     #[test]
     fn a_stage_names_only_its_own_crates() {
         for crates in [&["kvsrv"][..], &["raft"], &["raft", "shardctrler"]] {
-            let source = of_hand_out(crates);
+            let source = for_hand_out(crates);
             let is_named = |krate: &&str| source.contains(&format!("<{krate}::"));
             assert_eq!(Vec::from_iter(student_crates::names().filter(is_named)), crates);
         }

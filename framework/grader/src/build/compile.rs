@@ -17,9 +17,9 @@ use crate::run::verdict::clean;
 use crate::support::print::remark;
 
 /// How often the grader reports the progress of a long build, if cargo does not show it.
-const TELL_EVERY: Duration = Duration::from_secs(15);
+const PROGRESS_EVERY: Duration = Duration::from_secs(15);
 /// The grader reports the duration of a build that took longer than this.
-const WORTH_TELLING: Duration = Duration::from_secs(3);
+const REPORTED_TIME_MIN: Duration = Duration::from_secs(3);
 const PLACES_MAX: usize = 12;
 
 /// The user's cargo, with the user's settings.
@@ -74,12 +74,12 @@ pub(crate) fn run(mut cargo: Command, what: &str) -> Result<(PathBuf, CargoRepor
     let mut child = cargo.spawn().map_err(no_toolchain)?;
     remark!("build   {what}");
     let began = Instant::now();
-    let mut told = Instant::now();
+    let mut last_progress = Instant::now();
     let mut built = CargoReport::default();
     for line in child.stdout.take().into_iter().flat_map(|out| BufReader::new(out).lines()) {
         built.add_line(&line.map_err(no_toolchain)?);
-        if !shows_progress && TELL_EVERY < told.elapsed() {
-            told = Instant::now();
+        if !shows_progress && PROGRESS_EVERY < last_progress.elapsed() {
+            last_progress = Instant::now();
             remark!(
                 "        {} crates compiled, {} s",
                 built.crate_count,
@@ -88,7 +88,7 @@ pub(crate) fn run(mut cargo: Command, what: &str) -> Result<(PathBuf, CargoRepor
         }
     }
     let status = child.wait().map_err(no_toolchain)?;
-    if !shows_progress && WORTH_TELLING < began.elapsed() {
+    if !shows_progress && REPORTED_TIME_MIN < began.elapsed() {
         remark!("        it took {} s", began.elapsed().as_secs());
     }
     let mut text = String::new();
@@ -224,7 +224,7 @@ impl Diagnosis {
 
     /// The diagnosis for sources that cannot be built, although the compiler reports no error in
     /// them.
-    pub(crate) fn of_crash(why: String) -> Self {
+    pub(crate) fn from_crash(why: String) -> Self {
         let first = why.lines().next().unwrap_or_default();
         let cause = "the reference was built right before, so these sources are the cause";
         let short = format!("{first}\n{cause}");
@@ -247,7 +247,7 @@ pub(crate) struct CargoReport {
     /// All compiled files of these crates and of the battery.
     pub(crate) with_student_code: Vec<PathBuf>,
     /// The compiled files of all other crates, and the folders of their build scripts.
-    pub(crate) of_framework: Vec<PathBuf>,
+    pub(crate) framework_files: Vec<PathBuf>,
     pub(crate) errors: Vec<CodeError>,
     /// The number of crates that are built, including those that were up to date.
     crate_count: usize,
@@ -263,8 +263,10 @@ impl CargoReport {
     pub(crate) fn add_line(&mut self, line: &str) {
         match serde_json::from_str(line) {
             Ok(Message::CompilerArtifact(artifact)) => self.add_artifact(artifact),
-            Ok(Message::CompilerMessage(message)) => self.errors.extend(CodeError::of(message)),
-            Ok(Message::BuildScriptExecuted(run)) => self.of_framework.push(run.out_dir.into()),
+            Ok(Message::CompilerMessage(message)) => {
+                self.errors.extend(CodeError::from_message(message))
+            }
+            Ok(Message::BuildScriptExecuted(run)) => self.framework_files.push(run.out_dir.into()),
             _ => {} // progress
         }
     }
@@ -278,7 +280,7 @@ impl CargoReport {
             self.libraries
                 .extend(path.map(|path| Library { krate: target.name, path: path.into() }));
         } else {
-            return self.of_framework.extend(filenames.into_iter().map(PathBuf::from));
+            return self.framework_files.extend(filenames.into_iter().map(PathBuf::from));
         }
         self.with_student_code.extend(filenames.into_iter().map(PathBuf::from));
     }
@@ -287,7 +289,7 @@ impl CargoReport {
 impl CodeError {
     /// Converts a compiler message. Returns `None` for a warning, and for the last message, which
     /// only counts the errors.
-    fn of(CompilerMessage { package_id, message, .. }: CompilerMessage) -> Option<Self> {
+    fn from_message(CompilerMessage { package_id, message, .. }: CompilerMessage) -> Option<Self> {
         let headline = message.message.as_str();
         let span = message.spans.iter().find(|span| span.is_primary);
         let is_error = matches!(message.level, DiagnosticLevel::Error | DiagnosticLevel::Ice);

@@ -24,7 +24,7 @@ pub(super) struct Members {
 }
 
 impl Members {
-    pub(super) fn of(root: &Path) -> io::Result<Self> {
+    pub(super) fn read(root: &Path) -> io::Result<Self> {
         let workspace = read(&root.join(MANIFEST))?;
         let all = layout::members(&workspace).filter_map(|it| top_folder(&root.join(it), root));
         let mut members = Members { kept: BTreeSet::new(), dropped: all.collect() };
@@ -157,7 +157,7 @@ mod tests {
     #[test]
     fn the_framework_needs_no_tool() {
         let root = Path::new(env!("CARGO_MANIFEST_DIR")).ancestors().nth(2).expect("the workspace");
-        let Members { kept, .. } = Members::of(root).expect("its manifest");
+        let Members { kept, .. } = Members::read(root).expect("its manifest");
         assert!(layout::framework_folders().iter().all(|it| kept.contains(*it)), "{kept:?}");
         for tool in ["framework/grader", "framework/serve", "selftest", "xtask"] {
             assert!(!kept.contains(tool), "a manifest of the framework has a path into `{tool}`");

@@ -51,7 +51,7 @@ impl<'a> ReusedCopies<'a> {
         let folder = reused.folder.path();
         let base = self.framework.base();
         let args =
-            arguments::of_mutant(sources, base, features, self.optimisation, &toolchain.host);
+            arguments::for_mutant(sources, base, features, self.optimisation, &toolchain.host);
         let mut job = toolchain.job(folder, &target_of(folder), args, self.framework.limits())?;
         job.env.retain(|(name, _)| name != "CARGO_INCREMENTAL"); // it would overrule the arguments
         let built = self.framework.compile(&job, runner)?.path;

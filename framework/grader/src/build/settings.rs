@@ -105,8 +105,8 @@ mod tests {
         assert_eq!(found("build.jobs = 3\nnet.offline = true", "CARGO_TARGET_DIR"), (false, false));
         assert_eq!(found("build.rustc-wrapper = \"sccache\"", "HOME"), (false, true));
         assert_eq!(found("target.'cfg(unix)'.linker = \"clang\"", "HOME"), (true, false));
-        let of_hand_out = include_str!("../../../../handout/.cargo/config.toml");
-        assert_eq!(found(of_hand_out, "HOME"), (false, false));
+        let handed_out = include_str!("../../../../handout/.cargo/config.toml");
+        assert_eq!(found(handed_out, "HOME"), (false, false));
         assert_eq!(found("build.target = \"wasm32-wasip1\"", "HOME"), (true, false));
         assert_eq!(found("", "RUSTFLAGS"), (true, false));
         assert_eq!(found("", "CARGO_TARGET_AARCH64_APPLE_DARWIN_LINKER"), (true, false));

@@ -36,23 +36,27 @@ pub(super) struct SharedBuild {
     target: PathBuf,
     /// The inodes of the files with code of the reference. Paths are not enough, because cargo
     /// hard-links some files under a second name.
-    of_reference: BTreeSet<u64>,
+    reference_files: BTreeSet<u64>,
     /// If only a part of the folder is shared: the hashes in the paths of that part.
     hashes: Option<BTreeSet<String>>,
 }
 
 impl SharedBuild {
-    pub(super) fn new(target: PathBuf, of_reference: &[PathBuf]) -> Self {
-        let found = of_reference.iter().filter_map(|file| fs::metadata(file).ok());
-        SharedBuild { target, of_reference: found.map(|about| about.ino()).collect(), hashes: None }
+    pub(super) fn new(target: PathBuf, reference_files: &[PathBuf]) -> Self {
+        let found = reference_files.iter().filter_map(|file| fs::metadata(file).ok());
+        SharedBuild {
+            target,
+            reference_files: found.map(|about| about.ino()).collect(),
+            hashes: None,
+        }
     }
 
-    /// Shares only the files `of_framework`, from the target folder that contains `battery`.
-    pub(super) fn of_working_tree(battery: &Path, of_framework: &[PathBuf]) -> Option<Self> {
+    /// Shares only the `framework_files`, from the target folder that contains `battery`.
+    pub(super) fn in_working_tree(battery: &Path, framework_files: &[PathBuf]) -> Option<Self> {
         let target = battery.ancestors().find(|folder| folder.ends_with("debug"))?.parent()?;
-        let below = of_framework.iter().filter_map(|file| file.strip_prefix(target).ok());
+        let below = framework_files.iter().filter_map(|file| file.strip_prefix(target).ok());
         let hashes = Some(below.filter_map(hash_in).collect());
-        Some(SharedBuild { target: target.to_owned(), of_reference: BTreeSet::new(), hashes })
+        Some(SharedBuild { target: target.to_owned(), reference_files: BTreeSet::new(), hashes })
     }
 
     /// Creates the target folder `to` with everything that does not depend on student code.
@@ -85,7 +89,7 @@ impl SharedBuild {
             let about = entry.metadata()?;
             // Skip the reference's code. Also skip its dep-info files, which `foreign` would take
             // for the submission's.
-            if self.of_reference.contains(&about.ino()) || foreign::is_dep_info(from) {
+            if self.reference_files.contains(&about.ino()) || foreign::is_dep_info(from) {
                 continue;
             }
             let ending = from.extension().map(|ending| ending.to_string_lossy());

@@ -168,7 +168,9 @@ impl Framework {
             }
         };
         match self.build_once(sources, task, raised) {
-            Err(NotBuilt::Crashed(why)) => Err(NotBuilt::DoesNotCompile(Diagnosis::of_crash(why))),
+            Err(NotBuilt::Crashed(why)) => {
+                Err(NotBuilt::DoesNotCompile(Diagnosis::from_crash(why)))
+            }
             second => second,
         }
     }

@@ -43,14 +43,14 @@ impl Toolchain {
         let output = ask_rustc(root, "--print=host-tuple --print=sysroot")?;
         let (host, sysroot) = output.split_once('\n').unwrap_or_default();
         let sysroot = PathBuf::from(sysroot);
-        let of_sysroot = |name| Some(sysroot.join("bin").join(name)).filter(|it| it.exists());
-        let cargo = of_sysroot("cargo").or_else(|| std::env::var_os("CARGO").map(PathBuf::from));
+        let in_sysroot = |name| Some(sysroot.join("bin").join(name)).filter(|it| it.exists());
+        let cargo = in_sysroot("cargo").or_else(|| std::env::var_os("CARGO").map(PathBuf::from));
         let home = std::env::home_dir().unwrap_or_default();
         let cargo_home = std::env::var_os("CARGO_HOME").map_or(home.join(".cargo"), PathBuf::from);
         let cargo_home = std::path::absolute(&cargo_home).unwrap_or(cargo_home);
         Ok(Toolchain {
             cargo: cargo.unwrap_or_else(|| "cargo".into()),
-            rustc: of_sysroot("rustc").unwrap_or_else(|| "rustc".into()),
+            rustc: in_sysroot("rustc").unwrap_or_else(|| "rustc".into()),
             settings: Settings::find(root, &cargo_home, variables().map(|(name, _)| name)),
             base: Base::Optimised,
             cargo_home,
@@ -79,10 +79,10 @@ impl Toolchain {
         }
         let fixed = fixed.into_iter().map(|(name, value)| (name.to_owned(), value));
         let kept = variables().filter(|(name, _)| begins_with_any(name, &KEPT_EVERYWHERE));
-        fixed.chain(self.of_base()).chain(kept).collect()
+        fixed.chain(self.base_variables()).chain(kept).collect()
     }
 
-    fn of_base(&self) -> Vec<(String, String)> {
+    fn base_variables(&self) -> Vec<(String, String)> {
         // Keep the user's values. With different ones, cargo would build the framework again.
         if self.base == Base::WorkingTree {
             return variables().filter(|(name, _)| name.ends_with("_INCREMENTAL")).collect();
@@ -135,7 +135,7 @@ impl Toolchain {
         let temporary = target.join("tmp");
         fs::create_dir_all(&temporary)?;
         let path = format!("{}:{}", text(&self.sysroot.join("bin")), SYSTEM_PROGRAMS.join(":"));
-        let of_job = [
+        let job_variables = [
             ("PATH", path),
             ("HOME", text(&temporary)),
             ("TMPDIR", text(&temporary)),
@@ -145,7 +145,7 @@ impl Toolchain {
             ("CARGO_BUILD_JOBS", "2".to_owned()),
         ];
         let mut env = self.fixed(target);
-        env.extend(of_job.map(|(name, value)| (name.to_owned(), value)));
+        env.extend(job_variables.map(|(name, value)| (name.to_owned(), value)));
 
         let mut read = vec![self.cargo_home.join("registry"), self.cargo_home.join("git")];
         read.extend(self.settings.paths.iter().cloned());

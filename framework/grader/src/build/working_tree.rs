@@ -20,7 +20,7 @@ pub(super) fn build(
         return Ok(None);
     }
     let (battery, built) = compile::build_and_report(workspace, features, false, None)?;
-    let shared = SharedBuild::of_working_tree(&battery, &built.of_framework);
+    let shared = SharedBuild::in_working_tree(&battery, &built.framework_files);
     Ok(shared.map(|shared| (battery, shared)))
 }
 

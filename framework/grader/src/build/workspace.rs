@@ -131,12 +131,12 @@ impl Framework {
         let root = fs::canonicalize(workspace).map_err(no_files)?;
         let features = grading.features();
         let mut toolchain = Toolchain::find(&root)?;
-        let members = Members::of(&root).map_err(no_files)?;
-        let of_working_tree = match base {
+        let members = Members::read(&root).map_err(no_files)?;
+        let working_tree_build = match base {
             Base::WorkingTree => working_tree::build(&root, &toolchain, features)?,
             Base::Optimised => None,
         };
-        let (battery, shared) = match of_working_tree {
+        let (battery, shared) = match working_tree_build {
             Some(built) => {
                 toolchain.base = Base::WorkingTree;
                 built
@@ -273,7 +273,7 @@ impl Framework {
         optimisation: Optimisation,
         limits: Limits,
     ) -> Result<Battery, NotBuilt> {
-        let args = arguments::of_submission(
+        let args = arguments::for_submission(
             sources,
             self.base(),
             self.features,
@@ -342,7 +342,7 @@ fn build_optimised(
     let what = if target.exists() { "the framework" } else { "the framework, once: some minutes" };
     let crates = student_crates::names().filter(|krate| root.join(krate).is_dir());
     let mut cargo = toolchain.command(root, &target);
-    cargo.args(arguments::of_framework(crates, features));
+    cargo.args(arguments::for_framework(crates, features));
     let (battery, built) = compile::run(cargo, what)?;
     Ok((battery, SharedBuild::new(target, &built.with_student_code)))
 }

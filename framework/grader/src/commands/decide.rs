@@ -15,7 +15,7 @@ pub(crate) fn decide(args: &DecideArgs) -> Result<u8, GradeError> {
         let before = publish::lines(ledger)?;
         publish::remember_column(ledger, args.column.as_deref(), args.scaling.choice())?;
         let outcome = Outcome { names_column: args.column.is_some(), ..Outcome::default() };
-        publish::publish(ledger, &before, outcome)?.tell();
+        publish::publish(ledger, &before, outcome)?.print();
         Ok(exit_code::ALL_PASSED)
     })
 }

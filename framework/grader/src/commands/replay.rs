@@ -89,14 +89,14 @@ pub(crate) fn replay(args: &ReplayArgs) -> Result<u8, GradeError> {
     let results = submission.filter(|path| path.join(results::FILE).exists());
     let run = choose_run(args, &grading, results)?;
     let tests = std::slice::from_ref(&run.test);
-    let of_flag = Expected { hash: args.expect.map(hash_text), verdict: None };
+    let from_flag = Expected { hash: args.expect.map(hash_text), verdict: None };
     let expected = match (&args.results, results) {
         (Some(named), _) => Expected::in_log(named, &run)?,
         // The log may lack the run: a student may have found a seed that the grading did not use.
         (None, Some(own)) if args.expect.is_none() => {
-            Expected::in_log(own, &run).unwrap_or(of_flag)
+            Expected::in_log(own, &run).unwrap_or(from_flag)
         }
-        _ => of_flag,
+        _ => from_flag,
     };
     let (mut runner, battery, sources) = match submission {
         Some(path) => {
@@ -114,7 +114,7 @@ pub(crate) fn replay(args: &ReplayArgs) -> Result<u8, GradeError> {
             (runner, battery, None)
         }
     };
-    let head = Head::of_battery(&battery, args.clock, args.battery.framework_hash())?;
+    let head = Head::from_battery(&battery, args.clock, args.battery.framework_hash())?;
     let Some(mut finished) = repeat(&mut runner, &battery, &run, &expected) else {
         return Ok(exit_code::INTERRUPTED);
     };
@@ -131,13 +131,13 @@ pub(crate) fn replay(args: &ReplayArgs) -> Result<u8, GradeError> {
     }
     let folder = results::latest(&args.battery.place.workspace, "replay");
     results::write(&folder, head, std::slice::from_ref(&finished.report));
-    let is_told = finished.report.verdict != Verdict::Pass || args.all || args.picture.is_some();
+    let is_shown = finished.report.verdict != Verdict::Pass || args.all || args.picture.is_some();
     let mut text = String::new();
-    if is_told || args.trace.is_some() {
+    if is_shown || args.trace.is_some() {
         match runner.picture(&battery, &finished.report) {
             Ok(mut picture) => {
                 picture.add_sources(read);
-                if is_told {
+                if is_shown {
                     text = as_trace(&picture, args)?;
                 }
                 if let Some(file) = &args.trace {
@@ -298,9 +298,9 @@ fn write_trace(picture: &Picture, file: &Path) -> Result<String, GradeError> {
 /// Returns the description of the replayed run, and the exit code.
 fn describe(result: &RunReport, expected: &Expected, version: &str) -> (String, u8) {
     let hash = result.event_hash.as_deref();
-    let of_run = format!("event hash {}, {version}", hash.unwrap_or("none"));
+    let hash_and_version = format!("event hash {}, {version}", hash.unwrap_or("none"));
     if let Some(fact) = expected.contradicted_by(result) {
-        return (not_reproduced(result, &fact, &of_run), exit_code::NOT_REPRODUCED);
+        return (not_reproduced(result, &fact, &hash_and_version), exit_code::NOT_REPRODUCED);
     }
     let same = match (&expected.hash, result.clock) {
         (Some(_), _) => "as expected: every event of the run is the same",
@@ -312,20 +312,20 @@ fn describe(result: &RunReport, expected: &Expected, version: &str) -> (String, 
         Verdict::Pass => format!("{} passed", result.test),
         verdict => paint(verdict, &result.failure().to_string()),
     };
-    let text = format!("{headline}\nversion {of_run}\nsame    {same}\n");
-    (text, exit_code::of_verdict(result.verdict))
+    let text = format!("{headline}\nversion {hash_and_version}\nsame    {same}\n");
+    (text, exit_code::from_verdict(result.verdict))
 }
 
 /// The message for a run that differs from the original. It deliberately does not say whether the
 /// run passed, because readers would take that for the verdict of the original run.
-fn not_reproduced(result: &RunReport, expected: &str, of_run: &str) -> String {
+fn not_reproduced(result: &RunReport, expected: &str, hash_and_version: &str) -> String {
     let why = match result.clock {
         Clock::Virtual => "other sources, another build, or an input that no seed decides",
         Clock::Real => "runs under the real clock differ",
     };
     format!(
         "{} did not reproduce: {why}\n  {} clock, seed {}\n  \
-         expected {expected}\n  this run {of_run}\n\
+         expected {expected}\n  this run {hash_and_version}\n\
          run     the same command with the build that made the report\n\
          means   this says nothing about the earlier run\n",
         result.test, result.clock, result.seed,

@@ -54,7 +54,7 @@ pub(crate) fn run() -> u8 {
         Err(error) => {
             let command = format!("run     {}", installed::command());
             remark!("{}", error.to_string().replace("run     ./grade.sh", &command));
-            exit_code::of_error(&error)
+            exit_code::from_error(&error)
         }
     }
 }

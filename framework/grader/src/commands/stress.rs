@@ -45,10 +45,10 @@ pub(crate) fn stress(args: &StressArgs) -> Result<u8, GradeError> {
     runner.trials_max = args.trials;
     runner.measures_coverage = true;
     runner.is_extended = args.battery.is_extended(&tests);
-    let mut head = head.of_share(Some(shard));
+    let mut head = head.for_share(Some(shard));
     let mut results = Results::open(args, &mut head)?;
 
-    let width = args.jobs.map_or(default_parallel_runs().of(args.clock), usize::from);
+    let width = args.jobs.map_or(default_parallel_runs().under(args.clock), usize::from);
     let by = source.map_or(String::new(), |source| format!(" ({source})"));
     remark!(
         "stress  {} tests, {} clock, {width} at once, share {shard}{by}\nversion {}\nresults {}",
@@ -80,7 +80,7 @@ pub(crate) fn stress(args: &StressArgs) -> Result<u8, GradeError> {
 
     let failures_max = if args.until_fail { Some(1) } else { args.max_failures.map(u64::from) };
     let mut failures = 0;
-    let mut trouble = None;
+    let mut first_error = None;
     let mut progress = Progress::start(planned);
     let again = |run: &Run| runner.make_alone(&battery, run, Purpose::Verdict);
     let ended = in_parallel(
@@ -88,12 +88,12 @@ pub(crate) fn stress(args: &StressArgs) -> Result<u8, GradeError> {
         runs,
         |run| runner.make(&battery, &run, Purpose::Verdict),
         |finished| {
-            progress.tell("", &finished.report);
+            progress.add("", &finished.report);
             failures += u64::from(finished.report.verdict.is_failure());
             if let Err(error) = results.take(finished, again) {
-                trouble.get_or_insert(error);
+                first_error.get_or_insert(error);
             }
-            trouble.is_none() && failures_max.is_none_or(|max| failures < max)
+            first_error.is_none() && failures_max.is_none_or(|max| failures < max)
         },
     );
     let now = progress.end();
@@ -105,7 +105,7 @@ pub(crate) fn stress(args: &StressArgs) -> Result<u8, GradeError> {
     }
     print::out(coverage::summary(&results.reaches));
     print::out(rates::text(&results.tally, &tests, &head, given.as_deref(), Some(now)));
-    trouble.map_or(Ok(()), Err)?;
+    first_error.map_or(Ok(()), Err)?;
     written?;
     ended?;
     if interrupt::interrupted() {
@@ -137,7 +137,7 @@ fn open_battery(
         remark!("note    this run gets an optimised build; with `--profile dev` it starts at once");
     }
     let battery = args.battery.open(grading, tests, is_optimised)?;
-    let mut head = Head::of_battery(&battery, args.clock, args.battery.framework_hash())?;
+    let mut head = Head::from_battery(&battery, args.clock, args.battery.framework_hash())?;
     head.is_optimised = is_built_here.then_some(is_optimised);
     head.trials_max = args.trials.map(u32::from);
     Ok((battery, head))
@@ -180,7 +180,7 @@ fn resume(folder: &Path, known: Head, head: &mut Head) -> Result<Log, GradeError
 
 pub(crate) fn worst_code(tally: &Tally) -> u8 {
     let there_are = Verdict::ALL.into_iter().filter(|verdict| 0 < tally.count(*verdict));
-    exit_code::worst(there_are.map(exit_code::of_verdict)).unwrap_or(exit_code::NOTHING_SELECTED)
+    exit_code::worst(there_are.map(exit_code::from_verdict)).unwrap_or(exit_code::NOTHING_SELECTED)
 }
 
 /// Creates `folder`, unless another command has it. Other errors show when the log is written.
@@ -242,7 +242,7 @@ impl Results {
         };
         let output = output.unwrap_or(finished.output);
         let kept = is_kept.then(|| self.keep(run, &output)).transpose()?;
-        let entry = Entry::of(finished.report, kept);
+        let entry = Entry::from_run(finished.report, kept);
         self.tally.add(&entry);
         self.log.add(entry)
     }

@@ -43,7 +43,7 @@ pub(crate) fn include(
     outdated: &mut BTreeMap<String, Doubt>,
 ) -> Result<Outcome, GradeError> {
     let mut outcome = Outcome::default();
-    let reasons = &mut outcome.reasons.of_students;
+    let reasons = &mut outcome.reasons.by_student;
     for Graded { entry, report, place } in students {
         if report.status == Status::NotGraded && (place.has_results || !entry.replaces.is_empty()) {
             let why = report.message.lines().next().unwrap_or_default().to_owned();

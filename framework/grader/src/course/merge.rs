@@ -50,7 +50,7 @@ pub(crate) fn merge(request: &Request<'_>) -> Result<u8, GradeError> {
     let Some(out) = request.out else { return Ok(show(&merge_for_table(request)?)) };
     let published = Transaction::run(out, request.results, |ledger| merge_into(ledger, request))?;
     let code = show(&published.reports);
-    published.tell();
+    published.print();
     Ok(code)
 }
 
@@ -60,7 +60,7 @@ fn merge_for_table(request: &Request<'_>) -> Result<Vec<Report>, GradeError> {
     named.edits.iter().for_each(|edit| remark!("note    {}", edit.what));
     let term = places::term(named.deadlines, Vec::new())?;
     for Deadline { shares, .. } in &term.deadlines {
-        shares.tell();
+        shares.print_notes();
         shares.missing().iter().for_each(|todo| remark!("note    {}", todo.what));
     }
     let (reports, notes) = match term.deadlines.as_slice() {
@@ -164,12 +164,12 @@ fn merge_into(ledger: &mut Transaction, request: &Request<'_>) -> Result<Publish
         let mut sources = named.deadlines.pop().unwrap_or_default();
         sources.retain(|source| source.role != Role::Out);
         sources.push(own.map_or_else(|| decisions_in(ledger.folder(), Role::Out), Ok)?);
-        let shares = Shares::of(&sources)?;
+        let shares = Shares::join(&sources)?;
         copy_shares(&shares, &before, ledger)?;
         outcome.todos.extend(shares.missing());
         outcome.fresh = shares.computed().cloned().collect();
         outcome.decisions = Some(shares.decisions);
-        outcome.reasons.of_all =
+        outcome.reasons.for_all =
             (!before.is_empty()).then(|| "the merge has other results".to_owned());
     }
     if let Some(path) = request.roster {
@@ -208,7 +208,7 @@ fn merge_term(
 
     let all = ledger.replace(DEADLINES)?;
     for Deadline { name, former_name, shares, .. } in &term.deadlines {
-        shares.tell();
+        shares.print_notes();
         if let Some(former) = former_name.as_ref().filter(|former| *former != name) {
             remark!("note    the deadline {name} takes the place of {former}");
             decisions.rename_deadline(former, name);
@@ -235,7 +235,7 @@ fn copy_shares(
     before: &[Report],
     ledger: &mut Transaction,
 ) -> Result<(), GradeError> {
-    shares.tell();
+    shares.print_notes();
     before.iter().try_for_each(|report| ledger.remove(&report.submission))?;
     shares.folders().try_for_each(|(name, folder)| ledger.copy_in(folder, name))?;
     for (name, bytes) in shares.records()? {

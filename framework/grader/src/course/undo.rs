@@ -44,13 +44,13 @@ pub(crate) fn undo(folder: &Path, to: Option<u32>) -> Result<u8, GradeError> {
             remark!("undo    command {}: {}", record.number, record.title());
         }
         let numbers: Vec<String> = records.iter().map(|it| it.number.to_string()).collect();
-        let of_all = Some(format!("undo of command {}", numbers.join(", ")));
-        let reasons = Reasons { of_all, ..Reasons::default() };
+        let for_all = Some(format!("undo of command {}", numbers.join(", ")));
+        let reasons = Reasons { for_all, ..Reasons::default() };
         let decisions = Some(Decisions::applied_at(|name| ledger.path(name))?);
         let outcome = Outcome { reasons, decisions, ..Outcome::default() };
         let published = publish::publish(ledger, &before, outcome)?;
         print::out(class::text(&published.reports));
-        published.tell();
+        published.print();
         Ok(exit_code::ALL_PASSED)
     })
 }

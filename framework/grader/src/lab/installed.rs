@@ -67,7 +67,7 @@ impl Bundle {
             .map(|(path, bytes)| (path.to_owned(), version::as_handed_out(path, bytes)))
             .collect();
         !own.is_empty()
-            && version::of_workspace(workspace).is_some_and(|it| it == VERSION)
+            && version::read(workspace).is_some_and(|it| it == VERSION)
             && own == version::sources(workspace, folders)
     }
 

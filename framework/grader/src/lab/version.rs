@@ -58,7 +58,7 @@ pub(super) fn as_handed_out(path: &Path, bytes: &[u8]) -> String {
 }
 
 /// The version in the manifest of `workspace`.
-pub(crate) fn of_workspace(workspace: &Path) -> Option<String> {
+pub(crate) fn read(workspace: &Path) -> Option<String> {
     let manifest: toml::Table =
         fs::read_to_string(workspace.join("Cargo.toml")).ok()?.parse().ok()?;
     Some(manifest.get("workspace")?.get("package")?.get("version")?.as_str()?.to_owned())

@@ -10,10 +10,10 @@ use crate::results::Report;
 /// column for each part and one for the total.
 pub(crate) fn line(report: &Report) -> String {
     let points = |score| Value::from(rounded(report.final_share(score)));
-    let of_parts = || report.parts.iter().map(|part| (part, points(part.score)));
+    let part_points = || report.parts.iter().map(|part| (part, points(part.score)));
     let scores: Map<String, Value> =
-        of_parts().map(|(part, points)| (part.part.clone(), points)).collect();
+        part_points().map(|(part, points)| (part.part.clone(), points)).collect();
     let total = points(report.score);
-    let board: Vec<Value> = of_parts().map(|(_, points)| points).chain([total]).collect();
+    let board: Vec<Value> = part_points().map(|(_, points)| points).chain([total]).collect();
     json!({ "scores": scores, "scoreboard": board }).to_string()
 }

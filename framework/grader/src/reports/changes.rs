@@ -11,8 +11,8 @@ use crate::students::intake::shown;
 #[derive(Default)]
 pub(crate) struct Reasons {
     /// The reasons for single students, by the name of their results.
-    pub(crate) of_students: BTreeMap<String, Vec<String>>,
-    pub(crate) of_all: Option<String>,
+    pub(crate) by_student: BTreeMap<String, Vec<String>>,
+    pub(crate) for_all: Option<String>,
 }
 
 /// A sentence for each student whose points or decisions differ.
@@ -37,18 +37,18 @@ pub(crate) fn between(
             return is_decided
                 .then(|| format!("the decision about {name} from {earlier} to {decision}"));
         }
-        let mut why: Vec<String> = reasons.of_all.iter().cloned().collect();
+        let mut why: Vec<String> = reasons.for_all.iter().cloned().collect();
         if is_decided {
             why.push(match decision.as_str() {
                 "none" => format!("a decision is taken back: {earlier}"),
                 decision => format!("a decision: {decision}"),
             });
         }
-        let known = reasons.of_students.get(name).cloned().unwrap_or_default();
+        let known = reasons.by_student.get(name).cloned().unwrap_or_default();
         match new {
             Some(new) if is_decided && (new.decision.is_fixed() || new.decision.is_dropped) => {}
-            Some(new) if is_term => why.extend(of_parts(old, new)),
-            Some(new) => why.extend(of_reports(old, new, known)),
+            Some(new) if is_term => why.extend(part_reasons(old, new)),
+            Some(new) => why.extend(report_reasons(old, new, known)),
             None if known.is_empty() => why.push("the line leaves the tables".to_owned()),
             None => why.extend(known),
         }
@@ -75,7 +75,7 @@ fn decisions(report: Option<&Report>) -> String {
     report.filter(|it| it.has_decisions()).map_or("none".to_owned(), Report::explained_decisions)
 }
 
-fn of_reports(old: Option<&Report>, new: &Report, mut why: Vec<String>) -> Vec<String> {
+fn report_reasons(old: Option<&Report>, new: &Report, mut why: Vec<String>) -> Vec<String> {
     if !new.status.has_points() {
         return vec![new.status.name().to_owned()];
     }
@@ -98,7 +98,7 @@ fn of_reports(old: Option<&Report>, new: &Report, mut why: Vec<String>) -> Vec<S
 }
 
 /// The reasons why the points of a term report changed: changed parts, and late penalties.
-fn of_parts(old: Option<&Report>, new: &Report) -> Vec<String> {
+fn part_reasons(old: Option<&Report>, new: &Report) -> Vec<String> {
     let points = |report: Option<&Report>, part: &str| {
         report
             .and_then(|report| report.part(part))

@@ -51,11 +51,11 @@ pub(crate) fn summary(reports: &[Report]) -> Value {
     })
 }
 
-fn scored(mut of: Value, score: Score) -> Value {
-    of["points"] = score.points.into();
-    of["points_max"] = score.json_max();
-    of["points_undecided"] = score.points_undecided.into();
-    of
+fn scored(mut object: Value, score: Score) -> Value {
+    object["points"] = score.points.into();
+    object["points_max"] = score.json_max();
+    object["points_undecided"] = score.points_undecided.into();
+    object
 }
 
 /// The table, and notes for the instructor.
@@ -68,10 +68,10 @@ pub(crate) fn text(all: &[Report]) -> String {
     for report in reports {
         let not_passed = report.runs().filter(|run| run.verdict != Verdict::Pass).count();
         let front = [report.submission.clone(), report.status.name().to_owned()];
-        let of_part = |name| report.part(name).map(|part| points(part.score));
-        let of_parts = parts.iter().map(|name| of_part(name).unwrap_or_default());
+        let part_points = |name| report.part(name).map(|part| points(part.score));
+        let part_cells = parts.iter().map(|name| part_points(name).unwrap_or_default());
         let back = [points(report.score), format!("{not_passed}/{}", report.runs().count())];
-        rows.push(front.into_iter().chain(of_parts).chain(back).collect());
+        rows.push(front.into_iter().chain(part_cells).chain(back).collect());
     }
     if reports.iter().any(Report::has_final_column) {
         add_column(

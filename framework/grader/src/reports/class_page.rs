@@ -72,13 +72,13 @@ fn class(reports: &[Report]) -> Value {
 }
 
 fn submission(report: &Report, columns: &Columns<'_>) -> Value {
-    let of_test = |part: &str, name: &str| {
+    let test_cell = |part: &str, name: &str| {
         let test = report.part(part)?.tests.iter().find(|test| test.test == name)?;
         Some(Passes::sum([test.virtual_clock, test.real_clock].into_iter()))
     };
     let parts = columns.parts.iter();
     let tests = parts.flat_map(|(part, (_, tests))| tests.iter().map(move |test| (part, test)));
-    let passes = tests.map(|(part, test)| of_test(part, test).unwrap_or_default());
+    let passes = tests.map(|(part, test)| test_cell(part, test).unwrap_or_default());
     let roster = columns.roster.iter().map(|column| report.enrolled(column).to_owned());
     let roster = roster.chain(columns.marks.iter().map(|(_, mark)| mark(report)));
     json!({

@@ -47,12 +47,12 @@ pub(crate) fn list(reaches: &Reaches) -> String {
     for tests in tests.chunk_by(|one, next| part_of(one.0) == part_of(next.0)) {
         let mut all = Reach::default();
         tests.iter().for_each(|(_, reach)| all.add(&reach.coverage, reach.cpu));
-        text.push_str(&of_part(part_of(tests[0].0), &all));
+        text.push_str(&part_text(part_of(tests[0].0), &all));
     }
     text
 }
 
-fn of_part(part: &str, Reach { coverage, cpu, .. }: &Reach) -> String {
+fn part_text(part: &str, Reach { coverage, cpu, .. }: &Reach) -> String {
     let mut reached: Vec<_> = coverage.reached.iter().map(|(it, count)| (*count, *it)).collect();
     reached.sort_by_key(|(count, situation)| (*count, situation.size(), *situation));
     let missed = coverage.missed_pairs();

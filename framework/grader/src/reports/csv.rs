@@ -26,7 +26,7 @@ const OWN: &[&str] = &[
 
 pub(crate) fn table(reports: &[Report]) -> String {
     let parts = part_names(reports);
-    let of_roster = roster_columns(reports);
+    let from_roster = roster_columns(reports);
     let has_final = reports.iter().any(Report::has_final_column);
     let unchecked = |report: &Report| Vec::from_iter(report.unchecked_rules()).join(" ");
     let mut remarks = vec![
@@ -62,7 +62,7 @@ pub(crate) fn table(reports: &[Report]) -> String {
             number(score.points_undecided),
             message(report),
         ]);
-        cells.extend(of_roster.iter().map(|column| report.enrolled(column).to_owned()));
+        cells.extend(from_roster.iter().map(|column| report.enrolled(column).to_owned()));
         if has_final {
             let percent_off = report.late.map(|late| late.percent_off.to_string());
             cells.extend([

@@ -76,7 +76,7 @@ pub(crate) fn column<'a>(
     let points = final_points(reports);
     let zeroed = reports.iter().filter(|it| can_get_automatic_zero(roster.lms, it));
     let zeroed: BTreeSet<&str> = zeroed.filter_map(|it| Some(it.id()?.as_str())).collect();
-    let of_others = |member: &Member| {
+    let entered_by_others = |member: &Member| {
         let Entered::Grade(grade) = roster.entered(member, &column.key) else { return None };
         let id = member.id.as_deref().unwrap_or_default();
         let grade = plain_number(&grade);
@@ -86,7 +86,7 @@ pub(crate) fn column<'a>(
             || offers.has(&column.key, id, &grade);
         (!is_ours).then(|| format!("{} {}", member.label, shown(&grade)))
     };
-    let others: Vec<String> = roster.members.iter().filter_map(of_others).collect();
+    let others: Vec<String> = roster.members.iter().filter_map(entered_by_others).collect();
     if others.is_empty() || !roster.layout.is_of_course {
         return Ok(column);
     }

@@ -3,7 +3,7 @@
 
 use serde_json::{Value, json};
 
-use super::student::{of_test, summary};
+use super::student::{summary, test_remark};
 use super::{number, tallies};
 use crate::results::{PartReport, Report, Status, TestReport};
 use crate::run::report::PictureLink;
@@ -68,7 +68,7 @@ fn trace(test: &TestReport) -> Option<&str> {
 /// The text about a test. It hides secret seeds, because a student who knew them could tune the
 /// next upload to them.
 fn output(report: &Report, test: &TestReport) -> String {
-    let mut text = of_test(test).unwrap_or_default();
+    let mut text = test_remark(test).unwrap_or_default();
     if let Some(trace) = trace(test) {
         text = format!("{text}\n\n{trace}");
     }

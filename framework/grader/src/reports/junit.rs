@@ -43,7 +43,7 @@ fn status(report: &Report, test: &TestReport) -> TestCaseStatus {
         Status::Graded => (format!("{} runs passed", tallies(test)), String::new()),
         status => (format!("the submission: {}", status.name()), student::summary(report)),
     };
-    let details = student::of_test(test).unwrap_or(summary);
+    let details = student::test_remark(test).unwrap_or(summary);
     status.set_message(message).set_description(xml_text(&details));
     status
 }

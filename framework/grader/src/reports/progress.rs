@@ -25,7 +25,7 @@ pub(crate) struct Progress {
     planned: Option<u64>,
     left: Option<Duration>,
     /// The tests whose first failure has been shown.
-    told: BTreeSet<String>,
+    failed_tests: BTreeSet<String>,
     bar: Option<ProgressBar>,
     next_line: Instant,
     /// The name of the moment at which the planned runs are done.
@@ -41,7 +41,7 @@ impl Progress {
             not_passed: 0,
             planned,
             left: None,
-            told: BTreeSet::new(),
+            failed_tests: BTreeSet::new(),
             bar: std::io::stderr().is_terminal().then(|| bar(planned)),
             next_line: began + FIRST_LINE,
             goal: "the end",
@@ -50,20 +50,20 @@ impl Progress {
 
     /// Counts a run that is over. `submission` is empty if there is only one. Each repeated run
     /// gets a line. If there is only one submission, the first failure of each test gets one too.
-    pub(crate) fn tell(&mut self, submission: &str, run: &RunReport) {
+    pub(crate) fn add(&mut self, submission: &str, run: &RunReport) {
         let test = &run.test;
         let clock = run.clock;
         let seed = run.seed;
         let verdict = run.verdict.name();
         if 1 < run.attempts {
-            let of = if submission.is_empty() { "" } else { "  " };
+            let gap = if submission.is_empty() { "" } else { "  " };
             let again = format!("{test}  {clock}  seed {seed} again: {verdict}");
-            return self.line(&format!("{submission}{of}{again}"));
+            return self.line(&format!("{submission}{gap}{again}"));
         }
         self.finished += 1;
         if run.verdict != Verdict::Pass {
             self.not_passed += 1;
-            if submission.is_empty() && self.told.insert(test.clone()) {
+            if submission.is_empty() && self.failed_tests.insert(test.clone()) {
                 let headline = run.failure().headline();
                 self.line(&format!("{headline}  ({clock} clock, seed {seed})"));
             }
@@ -74,9 +74,9 @@ impl Progress {
                 bar.set_message(self.describe());
             }
             None if self.next_line <= Instant::now() => {
-                let of =
+                let out_of =
                     self.planned.map_or(String::new(), |all| format!(" of {}", thousands(all)));
-                remark!("{}{of} runs, {}", thousands(self.finished), self.describe());
+                remark!("{}{out_of} runs, {}", thousands(self.finished), self.describe());
                 self.next_line = Instant::now() + self.began.elapsed().min(LINES_APART_MAX);
             }
             None => {}

@@ -36,8 +36,8 @@ pub(crate) fn text(
     if GROUPS_MAX < groups.len() {
         let _ = writeln!(text, "and {} other kinds\n", groups.len() - GROUPS_MAX);
     }
-    let is_told = |verdict: &Verdict| *verdict == Verdict::Pass || 0 < tally.count(*verdict);
-    let counts = Verdict::ALL.into_iter().filter(is_told);
+    let is_shown = |verdict: &Verdict| *verdict == Verdict::Pass || 0 < tally.count(*verdict);
+    let counts = Verdict::ALL.into_iter().filter(is_shown);
     let counts: Vec<String> = counts
         .map(|verdict| format!("{} {}", thousands(tally.count(verdict)), verdict.name()))
         .collect();
@@ -63,8 +63,8 @@ pub(crate) fn text(
 fn rates(tally: &Tally, tests: &[String]) -> String {
     let head = ["test", "runs", "failed", "rate", "at most (95 %)", "undecided"];
     let mut rows = vec![head.map(str::to_owned).to_vec()];
-    let mut row = |name: &str, of: &[&str]| {
-        let Counts { counted, failed, undecided } = tally.together(of);
+    let mut row = |name: &str, names: &[&str]| {
+        let Counts { counted, failed, undecided } = tally.together(names);
         let rate =
             if counted == 0 { "?".to_owned() } else { percent(failed as f64 / counted as f64) };
         let bound = percent(upper_bound(failed, counted));

@@ -40,14 +40,14 @@ fn blocks(report: &Report) -> Vec<Block> {
         for (number, cause) in (1..).zip(&causes) {
             let heading = format!("Cause {number} of {}: {}", causes.len(), cause.title());
             blocks.push(Block::Heading(2, heading));
-            blocks.extend(of_cause(cause));
+            blocks.extend(cause_blocks(cause));
         }
         blocks.extend(section("Warnings", report.warnings().into_iter().collect()));
         blocks.extend(section("Runs that do not count", undecided(report)));
         blocks.push(Block::Heading(2, "Points".to_owned()));
         blocks.extend(report.why_points_are_waived().map(Block::Paragraph));
         blocks.extend(report.why_no_real_runs().map(|why| Block::Paragraph(why.to_owned())));
-        blocks.extend(report.parts.iter().flat_map(of_part));
+        blocks.extend(report.parts.iter().flat_map(part_blocks));
     }
     let remarks: Vec<String> = report.all_remarks().collect();
     if !remarks.is_empty() {
@@ -75,9 +75,10 @@ fn missing_crates(report: &Report) -> Vec<Block> {
     let mut reasons = BTreeMap::<String, Vec<String>>::new();
     for part in &report.parts {
         let missing = || part.tests.iter().filter(|test| test.is_missing);
-        let all: BTreeSet<String> = missing().filter_map(of_test).collect();
+        let all: BTreeSet<String> = missing().filter_map(test_remark).collect();
         for reason in all {
-            let count = missing().filter(|test| of_test(test).as_ref() == Some(&reason)).count();
+            let count =
+                missing().filter(|test| test_remark(test).as_ref() == Some(&reason)).count();
             let is_whole = count == part.tests.len();
             let which = if is_whole { String::new() } else { format!(" ({count} of its tests)") };
             reasons.entry(reason).or_default().push(format!("{}{which}", part.part));
@@ -100,7 +101,7 @@ fn failure_text(run: &RunReport, is_hidden: bool) -> String {
     run.text.clone()
 }
 
-fn of_cause(cause: &Cause<'_>) -> Vec<Block> {
+fn cause_blocks(cause: &Cause<'_>) -> Vec<Block> {
     let is_hidden =
         cause.costs.iter().any(|it| it.test.is_hidden && it.first.test == cause.example.test);
     let mut blocks = vec![
@@ -152,7 +153,7 @@ fn undecided(report: &Report) -> Vec<String> {
 }
 
 /// The points of a part, and a row for each test that did not pass.
-fn of_part(part: &PartReport) -> Vec<Block> {
+fn part_blocks(part: &PartReport) -> Vec<Block> {
     let points = number(part.score.points);
     let points_max = number(part.score.points_max);
     let heading = format!("{} {}: {points} of {points_max}", part.part, part.title);
@@ -165,9 +166,9 @@ fn of_part(part: &PartReport) -> Vec<Block> {
         if 0.0 < test.score.points_undecided {
             let _ = write!(points, ", {} undecided", number(test.score.points_undecided));
         }
-        let of_virtual = tally(test.virtual_clock);
-        let of_real = tally(test.real_clock);
-        rows.push(vec![test.test.clone(), points, of_virtual, of_real]);
+        let virtual_runs = tally(test.virtual_clock);
+        let real_runs = tally(test.real_clock);
+        rows.push(vec![test.test.clone(), points, virtual_runs, real_runs]);
     }
     if 1 < rows.len() {
         blocks.push(Block::Table(rows));
@@ -268,7 +269,7 @@ fn outcome_of_runs(report: &Report) -> String {
 
 /// The text about a test with failed runs: the first failure, and a list of the others. `None` if
 /// all its runs passed.
-pub(crate) fn of_test(test: &TestReport) -> Option<String> {
+pub(crate) fn test_remark(test: &TestReport) -> Option<String> {
     if let Some(errors) = &test.build_errors {
         return Some(format!("The crate that this test needs does not compile: {errors}"));
     }

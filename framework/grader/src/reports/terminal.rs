@@ -16,7 +16,7 @@ pub(crate) fn text(report: &Report) -> String {
     let causes = report.causes();
     for (number, cause) in (1..).zip(&causes) {
         let heading = format!("cause {number} of {}: {}", causes.len(), cause.title());
-        let _ = writeln!(text, "{}\n{}", heading.red().bold(), of_cause(cause));
+        let _ = writeln!(text, "{}\n{}", heading.red().bold(), cause_text(cause));
     }
     let undecided = report.tests().filter_map(TestReport::first_not_passed);
     for run in undecided.filter(|run| !run.verdict.counts()) {
@@ -38,8 +38,8 @@ pub(crate) fn text(report: &Report) -> String {
 }
 
 /// The tests and points that a cause costs, and its clearest failure.
-fn of_cause(cause: &Cause<'_>) -> String {
-    let mut text = format!("costs   {}\n{}", penalty(&cause.costs), of_tests(&cause.costs));
+fn cause_text(cause: &Cause<'_>) -> String {
+    let mut text = format!("costs   {}\n{}", penalty(&cause.costs), costs_text(&cause.costs));
     for consequence in cause.consequences() {
         let _ = writeln!(text, "also    {consequence}; it may follow from this cause");
     }
@@ -53,7 +53,7 @@ fn of_cause(cause: &Cause<'_>) -> String {
     text
 }
 
-fn of_tests(costs: &[Cost<'_>]) -> String {
+fn costs_text(costs: &[Cost<'_>]) -> String {
     let mut text = String::new();
     for Cost { test, first, run_count, points } in costs {
         let points = counted(number(*points), "point");
@@ -76,25 +76,26 @@ pub(crate) fn paint(verdict: Verdict, text: &str) -> String {
 
 fn table(part: &PartReport) -> String {
     let mut rows = vec![["test", "points", "virtual", "real", "time"].map(str::to_owned).to_vec()];
-    let mut of_part = 0.0;
+    let mut part_s = 0.0;
     for test in &part.tests {
-        let of_test = wall_s(&test.runs);
-        of_part += of_test;
+        let test_s = wall_s(&test.runs);
+        part_s += test_s;
         rows.push(vec![
             test.test.clone(),
             points(test.score),
             tally(test.virtual_clock),
             tally(test.real_clock),
-            time(of_test),
+            time(test_s),
         ]);
     }
-    let under = |of: fn(&TestReport) -> Passes| tally(Passes::sum(part.tests.iter().map(of)));
+    let under =
+        |passes: fn(&TestReport) -> Passes| tally(Passes::sum(part.tests.iter().map(passes)));
     rows.push(vec![
         format!("part {}", part.part),
         points(part.score),
         under(|test| test.virtual_clock),
         under(|test| test.real_clock),
-        time(of_part),
+        time(part_s),
     ]);
     print::table(&rows, 1)
 }
@@ -153,8 +154,8 @@ fn notes(report: &Report, text: &mut String) {
     if report.interrupted {
         let planned = report.runs_planned;
         // Tests with mixed results get more runs than were planned.
-        let of = if run_count <= planned { format!(" of {planned}") } else { String::new() };
-        let _ = writeln!(text, "note    interrupted after {run_count}{of} runs");
+        let out_of = if run_count <= planned { format!(" of {planned}") } else { String::new() };
+        let _ = writeln!(text, "note    interrupted after {run_count}{out_of} runs");
     }
 }
 

@@ -83,7 +83,7 @@ impl Report {
             let lab_record::Cause { title, members, example, consequences } = cause;
             let consequences =
                 consequences.into_iter().map(|it| (it.title, runs[it.example].first));
-            let of_tests =
+            let by_test =
                 members.chunk_by(|one, next| runs[*one].first.test == runs[*next].first.test);
             let cost = |places: &[usize]| Cost {
                 run_count: places.len(),
@@ -93,7 +93,7 @@ impl Report {
             causes.push(Cause {
                 title,
                 example: runs[example].first,
-                costs: of_tests.map(cost).collect(),
+                costs: by_test.map(cost).collect(),
                 consequences: consequences.collect(),
             });
         }

@@ -33,12 +33,12 @@ impl Report {
     /// or in a roster cell, so those are the fallbacks.
     pub(crate) fn days_late(&self) -> Option<u32> {
         let cell = self.roster.iter().find(|cell| letters(&cell.column) == "dayslate");
-        let of_cell = cell.and_then(|cell| decimal(&cell.value)).map(|days| days.ceil() as u32);
+        let cell_days = cell.and_then(|cell| decimal(&cell.value)).map(|days| days.ceil() as u32);
         let own = self.student.as_ref().and_then(|student| student.days_late);
         // A penalty can also come from a deadline or from a decision.
         let is_from_roster = self.handed_in().is_none() && self.decision.days_late.is_none();
         let penalty = if is_from_roster { self.late } else { None };
-        own.or(penalty.map(|late| late.days)).or(of_cell)
+        own.or(penalty.map(|late| late.days)).or(cell_days)
     }
 
     pub(crate) fn handed_in(&self) -> Option<&String> {
@@ -57,10 +57,10 @@ impl Report {
         if !self.late_deadlines.is_empty() {
             return self.late_deadlines.join("; ");
         }
-        let of_roster = self.days_late();
-        let late = match self.late.map(|late| late.days).or(of_roster) {
+        let roster_days = self.days_late();
+        let late = match self.late.map(|late| late.days).or(roster_days) {
             _ if self.status.is_absent() => None,
-            Some(0) if 0 < of_roster.unwrap_or(0) => Some("late, without a penalty".to_owned()),
+            Some(0) if 0 < roster_days.unwrap_or(0) => Some("late, without a penalty".to_owned()),
             Some(0) | None => {
                 self.upload().is_some_and(|it| it.is_late).then(|| "marked late".to_owned())
             }

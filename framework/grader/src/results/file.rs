@@ -103,7 +103,7 @@ impl Head {
     pub(crate) const SECRET: &str = "the secret";
 
     /// The head for stress runs of the battery at this path.
-    pub(crate) fn of_battery(
+    pub(crate) fn from_battery(
         battery: &Path,
         clock: Clock,
         framework_hash: String,
@@ -129,7 +129,7 @@ impl Head {
     }
 
     /// The head for a report of format 1, which does not record its build.
-    fn of_scored(report: Report) -> Self {
+    fn from_scored(report: Report) -> Self {
         Head {
             format: FORMAT,
             framework_version: report.framework_version.clone(),
@@ -142,7 +142,7 @@ impl Head {
     }
 
     /// The same head, for one share of the runs.
-    pub(crate) fn of_share(self, shard: Option<Shard>) -> Self {
+    pub(crate) fn for_share(self, shard: Option<Shard>) -> Self {
         Head { shard: shard.map(|shard| shard.to_string()), ..self }
     }
 
@@ -327,9 +327,9 @@ pub(crate) enum Entry {
 
 impl Entry {
     /// The entry for one run of a test. If the run passed, it has only the seed.
-    pub(crate) fn of(run: RunReport, kept: Option<String>) -> Self {
+    pub(crate) fn from_run(run: RunReport, kept: Option<String>) -> Self {
         match run.verdict {
-            Verdict::Pass => Entry::Passed(run.test, SeedSet::of(run.seed)),
+            Verdict::Pass => Entry::Passed(run.test, SeedSet::from_seed(run.seed)),
             _ => Entry::Run(Box::new(LoggedRun { test: run.test.clone(), kept, run })),
         }
     }
@@ -343,7 +343,7 @@ pub(crate) fn latest(workspace: &Path, name: &str) -> PathBuf {
 /// Writes a whole log. On an error it only prints a note, so the command still shows its results.
 pub(crate) fn write(folder: &Path, head: Head, runs: &[RunReport]) {
     let written = Log::replace(folder, head).and_then(|mut log| {
-        runs.iter().try_for_each(|run| log.add(Entry::of(run.clone(), None)))?;
+        runs.iter().try_for_each(|run| log.add(Entry::from_run(run.clone(), None)))?;
         log.flush()
     });
     if written.is_err() {
@@ -366,7 +366,7 @@ pub(crate) fn read(path: &Path, mut hear: impl FnMut(Entry)) -> Result<Head, Gra
             let logged = LoggedRun { test: run.test.clone(), kept: None, run: run.clone() };
             hear(Entry::Run(Box::new(logged)));
         }
-        return Ok(Head::of_scored(report));
+        return Ok(Head::from_scored(report));
     }
     let mut known: Option<Box<Head>> = None;
     for (number, line) in text.lines().enumerate() {
@@ -389,7 +389,7 @@ pub(crate) fn read(path: &Path, mut hear: impl FnMut(Entry)) -> Result<Head, Gra
             }
             Ok(Line::NotPassed(run)) => {
                 let clock = known.as_ref().and_then(|head| head.clock).unwrap_or_default();
-                hear(Entry::of(run.report(clock), run.kept));
+                hear(Entry::from_run(run.report(clock), run.kept));
             }
             Ok(Line::Passed { seeds }) => {
                 for (test, spans) in seeds {

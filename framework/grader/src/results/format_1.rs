@@ -43,7 +43,7 @@ impl NotPassed {
     pub(super) fn report(&self, clock: Clock) -> RunReport {
         let run = Run { test: self.test.clone(), clock, seed: self.seed };
         let hash = self.event_hash.as_deref().and_then(|hash| u64::from_str_radix(hash, 16).ok());
-        let mut report = RunReport::of_verdict(
+        let mut report = RunReport::from_verdict(
             &run,
             match self.kind {
                 Kind::Fail => Verdict::Fail,

@@ -125,9 +125,9 @@ impl Report {
     }
 
     pub(crate) fn decisions_in(&self, text: fn(&Decision) -> String) -> String {
-        let of_deadlines =
+        let by_deadline =
             self.deadline_decisions.iter().map(|(name, it)| format!("{name}: {}", text(it)));
         let own = (!self.decision.is_empty()).then(|| text(&self.decision));
-        Vec::from_iter(of_deadlines.chain(own)).join("; ")
+        Vec::from_iter(by_deadline.chain(own)).join("; ")
     }
 }

@@ -160,8 +160,8 @@ impl Report {
             ..TestReport::default()
         };
         let parts = grading.parts().filter_map(|(name, part)| {
-            let of_part = names.iter().filter(|test| part_of(test) == *name);
-            let tests: Vec<TestReport> = of_part.map(test).collect();
+            let part_tests = names.iter().filter(|test| part_of(test) == *name);
+            let tests: Vec<TestReport> = part_tests.map(test).collect();
             (!tests.is_empty()).then(|| PartReport {
                 part: name.clone(),
                 title: part.title.clone(),
@@ -277,10 +277,10 @@ impl Report {
             left_out.extend(planned.iter().filter(|run| run.clock == Clock::Real));
             self.is_real_left_out = !left_out.is_empty();
         }
-        let mut of_test =
+        let mut test_runs =
             planned.iter().filter(|run| run.test == test && run.clock == Clock::Virtual);
-        if of_test.by_ref().take(HOPELESS).all(|run| failed.contains(run)) {
-            left_out.extend(of_test);
+        if test_runs.by_ref().take(HOPELESS).all(|run| failed.contains(run)) {
+            left_out.extend(test_runs);
         }
         for test in self.parts.iter_mut().flat_map(|part| &mut part.tests) {
             test.runs.retain(|run| !left_out.contains(&&run.run()));
@@ -295,11 +295,11 @@ impl Report {
         };
         let failed: Vec<Run> =
             self.runs().filter(|it| it.fails_in_full()).map(RunReport::run).collect();
-        let of_test = || planned.iter().filter(|it| it.test == run.test && it.clock == run.clock);
+        let test_runs = || planned.iter().filter(|it| it.test == run.test && it.clock == run.clock);
         let is_given_up =
-            run.clock == Clock::Virtual && of_test().take(HOPELESS).all(|it| failed.contains(it));
-        let passed_max = of_test().filter(|it| !failed.contains(it)).count();
-        is_given_up || part.curve.share(passed_max as f64 / of_test().count() as f64) <= 0.0
+            run.clock == Clock::Virtual && test_runs().take(HOPELESS).all(|it| failed.contains(it));
+        let passed_max = test_runs().filter(|it| !failed.contains(it)).count();
+        is_given_up || part.curve.share(passed_max as f64 / test_runs().count() as f64) <= 0.0
     }
 
     /// The reason why the report has no runs under the real clock, if they were left out.
@@ -402,8 +402,8 @@ impl Report {
         }
         let is_missing = self.tests().any(|test| test.is_missing);
         let missing = is_missing.then_some(exit_code::FAILED);
-        let of_runs = self.runs().map(|run| exit_code::of_verdict(run.verdict));
-        exit_code::worst(of_runs.chain(missing)).unwrap_or(exit_code::NOTHING_SELECTED)
+        let run_codes = self.runs().map(|run| exit_code::from_verdict(run.verdict));
+        exit_code::worst(run_codes.chain(missing)).unwrap_or(exit_code::NOTHING_SELECTED)
     }
 
     pub(crate) fn tests(&self) -> impl Iterator<Item = &TestReport> {

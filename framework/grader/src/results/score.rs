@@ -109,7 +109,7 @@ pub(crate) fn test_share(
     weights: PerClock<u32>,
     curve: Curve,
 ) -> Share {
-    let weight = |clock| f64::from(weights.of(clock));
+    let weight = |clock| f64::from(weights.under(clock));
     let was_run = |tally: &Passes| 0 < tally.counted + tally.left_out;
     let run = || tallies.iter().filter(|(_, tally)| was_run(tally));
     let sum: f64 = run().map(|(clock, _)| weight(*clock)).sum();
@@ -126,7 +126,7 @@ pub(crate) fn test_share(
 mod tests {
     use super::*;
 
-    const WEIGHTS: PerClock<u32> = PerClock { of_virtual: 80, of_real: 20 };
+    const WEIGHTS: PerClock<u32> = PerClock { virtual_clock: 80, real_clock: 20 };
 
     fn tally(passed: u32, counted: u32) -> Passes {
         Passes { passed, counted, left_out: 0 }
@@ -183,7 +183,7 @@ mod tests {
 
     #[test]
     fn a_clock_without_weight_counts_if_no_other_ran() {
-        let weights = PerClock { of_virtual: 100, of_real: 0 };
+        let weights = PerClock { virtual_clock: 100, real_clock: 0 };
         let real = [(Clock::Real, tally(1, 1))];
         let share = test_share(&real, weights, Curve::Quadratic);
         assert_eq!(share, Share { won: 1.0, undecided: 0.0 }, "no other clock ran");

@@ -19,7 +19,7 @@ pub(crate) struct Span(pub(crate) u64, pub(crate) u64, pub(crate) u64);
 const SPAN_MAX: u64 = 1 << 32;
 
 impl SeedSet {
-    pub(crate) fn of(seed: u64) -> Self {
+    pub(crate) fn from_seed(seed: u64) -> Self {
         SeedSet { words: [(seed >> 6, 1 << (seed & 63))].into() }
     }
 

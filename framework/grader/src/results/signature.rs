@@ -78,7 +78,12 @@ mod tests {
 
     use super::*;
 
-    fn of(test: &str, outcome: Outcome, symptom: &str, facts: &[(FactKind, &str)]) -> String {
+    fn signature_of(
+        test: &str,
+        outcome: Outcome,
+        symptom: &str,
+        facts: &[(FactKind, &str)],
+    ) -> String {
         let facts = facts.iter().map(|(kind, text)| Fact::new(*kind, *text)).collect();
         signature(&Failure { facts, ..Failure::new(test, outcome, symptom) })
     }
@@ -103,7 +108,7 @@ mod tests {
     fn the_signature_has_no_values_that_differ_from_seed_to_seed() {
         let late = |test, expected, seen| {
             let facts = [(FactKind::Expected, expected), (FactKind::Seen, seen)];
-            of(test, Outcome::Fail, "C4 is late", &facts)
+            signature_of(test, Outcome::Fail, "C4 is late", &facts)
         };
         let one =
             late("2B::rejoin", "expected 4 applied by servers 0, 1 and 2 by 14.203 s", "none");
@@ -114,8 +119,9 @@ mod tests {
 
     #[test]
     fn other_rules_and_other_facts_have_other_signatures() {
-        let kind =
-            |outcome, symptom, fact| of("2A::t", outcome, symptom, &[(FactKind::Seen, fact)]);
+        let kind = |outcome, symptom, fact| {
+            signature_of("2A::t", outcome, symptom, &[(FactKind::Seen, fact)])
+        };
         let usual = kind(Outcome::Fail, "C4", "x");
         assert_ne!(usual, kind(Outcome::Fail, "C3", "x"), "rules keep their digits");
         assert_ne!(usual, kind(Outcome::Fail, "C4", "y"));
@@ -126,7 +132,7 @@ mod tests {
     fn the_signature_does_not_contain_the_seed() {
         let facts = [(FactKind::Setting, "virtual clock, seed 7"), (FactKind::Seen, "for 0.01 s.")];
         assert_eq!(
-            of("2A::t", Outcome::Aborted, "signal 6", &facts),
+            signature_of("2A::t", Outcome::Aborted, "signal 6", &facts),
             "ABORTED  signal #\nfor # s."
         );
     }
@@ -137,7 +143,7 @@ mod tests {
             let thread = format!("a lab thread panicked on server {server}, at 1.2 s");
             let message = format!("index out of bounds at raft/src/log.rs:{line}:9");
             let facts = [(FactKind::Seen, &*thread), (FactKind::Seen, &*message)];
-            of("2A::t", Outcome::Fail, "a lab thread panicked", &facts)
+            signature_of("2A::t", Outcome::Fail, "a lab thread panicked", &facts)
         };
         assert_eq!(kind(41, 0), kind(41, 2));
         assert_ne!(kind(41, 0), kind(58, 0), "another place, another mistake");

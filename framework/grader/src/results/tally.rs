@@ -58,7 +58,7 @@ impl Tally {
         match entry {
             Entry::Run(run) => self.add_run(run),
             Entry::Passed(test, seeds) => {
-                let passed = self.of_test(test).entry(Verdict::Pass).or_default();
+                let passed = self.seeds_mut(test).entry(Verdict::Pass).or_default();
                 let before = passed.count();
                 passed.join(seeds);
                 before < passed.count()
@@ -69,7 +69,7 @@ impl Tally {
     fn add_run(&mut self, logged: &LoggedRun) -> bool {
         let test = &logged.test;
         let run = &logged.run;
-        let is_new = self.of_test(test).entry(run.verdict).or_default().insert(run.seed);
+        let is_new = self.seeds_mut(test).entry(run.verdict).or_default().insert(run.seed);
         if is_new && run.verdict != Verdict::Pass {
             self.groups
                 .entry((run.verdict, GroupKey::new(&run.failure())))
@@ -82,7 +82,7 @@ impl Tally {
         is_new
     }
 
-    fn of_test(&mut self, test: &str) -> &mut BTreeMap<Verdict, SeedSet> {
+    fn seeds_mut(&mut self, test: &str) -> &mut BTreeMap<Verdict, SeedSet> {
         self.tests.entry(test.to_owned()).or_default()
     }
 

@@ -44,7 +44,7 @@ impl Report {
 
     /// Combines one student's reports at the `deadlines`. If several deadlines have the same test,
     /// the last submission counts for it.
-    pub(crate) fn of_term(name: String, mut deadlines: Vec<Report>) -> Self {
+    pub(crate) fn from_deadlines(name: String, mut deadlines: Vec<Report>) -> Self {
         let mut term = Report::empty_term(name, &deadlines);
         let shares = keep_each_test_once(&mut deadlines);
         if deadlines.iter().any(|report| report.late.is_some() || report.has_decisions()) {

@@ -19,7 +19,7 @@ struct TestRuns {
 
 impl Estimate {
     /// An estimate for the remaining runs. `tests` yields the test of each of them.
-    pub(crate) fn of<'a>(tests: impl Iterator<Item = &'a str>) -> Self {
+    pub(crate) fn new<'a>(tests: impl Iterator<Item = &'a str>) -> Self {
         let mut estimate = Self::default();
         for test in tests {
             estimate.0.entry(test.to_owned()).or_default().open_count += 1;
@@ -77,7 +77,7 @@ mod tests {
     #[test]
     fn a_run_counts_with_the_time_of_its_own_test() {
         for (remaining, seconds) in [("cheap", 2), ("dear", 198)] {
-            let mut estimate = Estimate::of(["cheap", "dear"].into_iter().chain([remaining; 4]));
+            let mut estimate = Estimate::new(["cheap", "dear"].into_iter().chain([remaining; 4]));
             finish(&mut estimate, "cheap", 1.0);
             finish(&mut estimate, "dear", 99.0);
             // Two runs at a time.
@@ -87,7 +87,7 @@ mod tests {
 
     #[test]
     fn a_test_without_a_time_gives_no_estimate_until_its_runs_are_dropped() {
-        let mut estimate = Estimate::of(["first", "second"].into_iter());
+        let mut estimate = Estimate::new(["first", "second"].into_iter());
         finish(&mut estimate, "first", 1.0);
         assert_eq!(estimate.left(Duration::from_secs(1)), None);
         estimate.close("second");

@@ -14,10 +14,10 @@ pub(super) fn failure(test: &str, verdict: Verdict, text: &str, rule: Option<&st
     let mut broken = None;
     if let Some(id) = rule {
         // Up to 0.2.0, the first line was `rule C4: ` and the sentence of the rule.
-        let of_headline = symptom.strip_prefix(&format!("rule {id}: "));
-        let of_line = after_label(text, &format!("broken  {id} "));
-        let text = of_line.or(of_headline).unwrap_or_default().to_owned();
-        symptom = of_headline.or(symptom.strip_suffix(&format!(" (rule {id})"))).unwrap_or(symptom);
+        let in_headline = symptom.strip_prefix(&format!("rule {id}: "));
+        let in_line = after_label(text, &format!("broken  {id} "));
+        let text = in_line.or(in_headline).unwrap_or_default().to_owned();
+        symptom = in_headline.or(symptom.strip_suffix(&format!(" (rule {id})"))).unwrap_or(symptom);
         broken = Some(RuleText { id: id.to_owned(), text, reason: None });
     }
     let guess = after_label(text, "look at ").and_then(|line| line.split_once(' '));
@@ -79,17 +79,17 @@ mod tests {
 
     #[test]
     fn both_earlier_forms_of_a_failure_have_their_symptom_and_rule() {
-        let of_0_2 =
+        let older =
             read("2B::rejoin FAIL  rule C4: apply at once\n  expected 4\n  it has 3", Some("C4"));
-        assert_eq!(of_0_2.headline(), "2B::rejoin FAIL  apply at once (rule C4)");
-        let kinds: Vec<_> = of_0_2.facts.iter().map(|fact| fact.kind).collect();
+        assert_eq!(older.headline(), "2B::rejoin FAIL  apply at once (rule C4)");
+        let kinds: Vec<_> = older.facts.iter().map(|fact| fact.kind).collect();
         assert_eq!(kinds, [FactKind::Expected, FactKind::Seen]);
 
         let text =
             "2B::rejoin FAIL  it is late (rule C4)\nbroken  C4 apply at once\nlook at S2 notify";
-        let of_0_3 = read(text, Some("C4"));
-        assert_eq!((&*of_0_3.symptom, of_0_3.first_guess()), ("it is late", Some("S2")));
-        assert_eq!(of_0_3.broken, of_0_2.broken);
+        let newer = read(text, Some("C4"));
+        assert_eq!((&*newer.symptom, newer.first_guess()), ("it is late", Some("S2")));
+        assert_eq!(newer.broken, older.broken);
     }
 
     #[test]

@@ -78,7 +78,7 @@ pub(crate) struct Plan {
 /// where runs sleep most of the time, six for each core.
 pub(crate) fn default_parallel_runs() -> PerClock<usize> {
     let cores = std::thread::available_parallelism().map_or(1, usize::from);
-    PerClock { of_virtual: cores, of_real: 6 * cores }
+    PerClock { virtual_clock: cores, real_clock: 6 * cores }
 }
 
 impl Plan {
@@ -131,7 +131,7 @@ impl Plan {
     pub(crate) fn real_time(&self, run: &Run) -> Duration {
         match self.grading.test(&run.test) {
             Some(test) if run.clock == Clock::Real => {
-                test.real_time / self.parallel_runs.of_real as u32
+                test.real_time / self.parallel_runs.real_clock as u32
             }
             _ => Duration::ZERO,
         }
@@ -142,8 +142,8 @@ impl Plan {
         let count = match (clock, self.clocks) {
             (Clock::Virtual, ClockChoice::Real) | (Clock::Real, ClockChoice::Virtual) => return 0,
             (Clock::Real, ClockChoice::Both) if !self.grading.needs_real_clock(test) => return 0,
-            (Clock::Real, ClockChoice::Both) => configured.of(clock),
-            _ => self.runs.unwrap_or(configured.of(clock)),
+            (Clock::Real, ClockChoice::Both) => configured.under(clock),
+            _ => self.runs.unwrap_or(configured.under(clock)),
         };
         count.get().into()
     }

@@ -9,8 +9,8 @@ use crate::run::plan::default_parallel_runs;
 use crate::run::supervise::again_while_refused;
 use crate::support::interrupt::interrupted;
 
-/// Calls `make` for each task, `width` at once, and calls `tell` with each result and the number of
-/// its attempt. `tell` returns whether the run is decided. Undecided runs are repeated after all
+/// Calls `make` for each task, `width` at once, and passes each result and the number of its attempt
+/// to `on_result`, which returns whether the run is decided. Undecided runs are repeated after all
 /// others, up to three times: twice with a few at once, and then one at a time.
 ///
 /// `make` returns `None` if the user interrupted it. An error means that no thread can be started.
@@ -19,16 +19,16 @@ pub(crate) fn run_all<T: Send, R: Send>(
     mut tasks: Vec<T>,
     is_needed: impl Fn(&T) -> bool + Sync,
     make: impl Fn(&T) -> Option<R> + Sync,
-    mut tell: impl FnMut(&T, R, u32) -> bool,
+    mut on_result: impl FnMut(&T, R, u32) -> bool,
 ) -> Result<(), GradeError> {
     // Undecided runs mostly sleep. One at a time, they would take many minutes.
-    let few = width.min(default_parallel_runs().of_real);
+    let few = width.min(default_parallel_runs().real_clock);
     for (attempt, width) in (1..).zip([width, few, few, 1]) {
         let due = std::mem::take(&mut tasks);
         let work = |task| Some((make(&task)?, task));
         let width = width.min(due.len());
         in_parallel(width, due.into_iter().filter(&is_needed), work, |(result, task)| {
-            if !tell(&task, result, attempt) {
+            if !on_result(&task, result, attempt) {
                 tasks.push(task);
             }
             true
@@ -93,11 +93,11 @@ mod tests {
         let mut workers = [const { Vec::new() }; 4];
         let make = |_: &u32| Some(thread::current().id());
         // A task is the number of the attempt that decides it.
-        let tell = |task: &u32, worker, attempt| {
+        let on_result = |task: &u32, worker, attempt| {
             workers[attempt as usize - 1].push(worker);
             *task == attempt
         };
-        run_all(8, [1, 2, 3, 4, 5].repeat(100), |_| true, make, tell).expect("threads");
+        run_all(8, [1, 2, 3, 4, 5].repeat(100), |_| true, make, on_result).expect("threads");
         assert_eq!(workers.each_ref().map(Vec::len), [500, 400, 300, 200]);
         assert_eq!(workers[3].iter().collect::<HashSet<_>>().len(), 1, "one worker did them all");
     }

@@ -141,7 +141,7 @@ impl RunReport {
     }
 
     /// The report about a run of which only the verdict is known.
-    pub(crate) fn of_verdict(run: &Run, verdict: Verdict) -> Self {
+    pub(crate) fn from_verdict(run: &Run, verdict: Verdict) -> Self {
         let judgement = Judgement { verdict, failure: None, record: None };
         RunReport::new(run, judgement, &EndedRun::default())
     }

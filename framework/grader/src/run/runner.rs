@@ -245,7 +245,7 @@ impl Runner {
             program: Some(battery.to_owned()),
             env,
             folder: folder.to_owned(),
-            limits: self.limits.of(clock),
+            limits: self.limits.under(clock),
             is_run: true,
             // Virtual-clock runs do not depend on timing, but another grader's real-clock runs do.
             gives_way: clock == Clock::Virtual,

@@ -65,8 +65,8 @@ fn known(grading: &Grading, word: &str) -> Indented {
     let mut text = format!("there are the parts {}", parts.join(", "));
     let part = part_of(word);
     if let Some(known) = parts.iter().find(|known| known.eq_ignore_ascii_case(part)) {
-        let of_part = |name: &String| part_of(name) == *known;
-        let tests: Vec<String> = grading.test_names().filter(of_part).collect();
+        let is_in_part = |name: &String| part_of(name) == *known;
+        let tests: Vec<String> = grading.test_names().filter(is_in_part).collect();
         text.push_str(&format!("\npart {known} has {}", tests.join(", ")));
     }
     Indented(text)

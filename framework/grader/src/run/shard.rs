@@ -85,7 +85,7 @@ pub(crate) fn find(
 }
 
 fn from_variables(
-    (name, of_index, first, of_count): &Variables,
+    (name, index_variable, first, count_variable): &Variables,
     shards: Option<NonZeroU64>,
     variable: impl Fn(&str) -> Option<String>,
 ) -> Result<(Shard, Option<String>), GradeError> {
@@ -100,32 +100,33 @@ fn from_variables(
             text.parse::<u64>().map_err(|_| wrong(format!("{name} is `{text}`, not a number")))
         }
     };
-    let index = number(of_index)?;
+    let index = number(index_variable)?;
     let mut first = first.parse().or_else(|_| number(first))?;
-    if *of_index == SLURM_INDEX {
+    if *index_variable == SLURM_INDEX {
         if shards.is_none() && !is_whole_slurm_array(&variable) {
             return Err(wrong(format!(
-                "{of_index} is {index}, and the array is not 1-N or 0-N: it may repeat some jobs \
+                "{index_variable} is {index}, and the array is not 1-N or 0-N: it may repeat some jobs \
                  of a larger one"
             )));
         }
         // If only some jobs are submitted again, Slurm's minimum is not that of the original array.
         first = first.min(1);
     }
-    let count = match (shards, of_count) {
+    let count = match (shards, count_variable) {
         (Some(shards), _) => shards.get(),
         (None, Some(count)) => number(count)?,
         (None, None) => {
             return Err(wrong(format!(
-                "{of_index} is {index}, and no variable has the number of shares"
+                "{index_variable} is {index}, and no variable has the number of shares"
             )));
         }
     };
     match index.checked_sub(first) {
-        Some(from_zero) if from_zero < count => {
-            Ok((Shard { index: from_zero, count }, Some(format!("{name}, {of_index} {index}"))))
-        }
-        _ => Err(wrong(format!("{of_index} is {index}, the first is {first}, of {count}"))),
+        Some(from_zero) if from_zero < count => Ok((
+            Shard { index: from_zero, count },
+            Some(format!("{name}, {index_variable} {index}")),
+        )),
+        _ => Err(wrong(format!("{index_variable} is {index}, the first is {first}, of {count}"))),
     }
 }
 
@@ -150,16 +151,16 @@ mod tests {
         shards: Option<u64>,
     ) -> Result<(Shard, Option<String>), GradeError> {
         find(None, shards.and_then(NonZeroU64::new), |asked| {
-            let of_name = variables.iter().find(|(name, _)| *name == asked);
-            of_name.map(|(_, value)| (*value).to_owned())
+            let pair = variables.iter().find(|(name, _)| *name == asked);
+            pair.map(|(_, value)| (*value).to_owned())
         })
     }
 
     #[track_caller]
     fn assert_shard(variables: &[(&str, &str)], shards: Option<u64>, shard: &str, source: &str) {
-        let (found, of) = found(variables, shards).expect("variables that fit");
+        let (found, named) = found(variables, shards).expect("variables that fit");
         assert_eq!(found.to_string(), shard);
-        assert_eq!(of.as_deref(), Some(source), "the source names the service and its variable");
+        assert_eq!(named.as_deref(), Some(source), "the source names the service and its variable");
     }
 
     #[test]
@@ -219,10 +220,11 @@ mod tests {
         let error_for = |variables: &[(&str, &str)], shards| {
             found(variables, shards).expect_err("they do not fit").to_string()
         };
-        let of = error_for(&[("JOB_COMPLETION_INDEX", "3")], None);
+        let uncounted = error_for(&[("JOB_COMPLETION_INDEX", "3")], None);
         assert!(
-            of.contains("JOB_COMPLETION_INDEX is 3, and no variable has the number of shares"),
-            "{of}"
+            uncounted
+                .contains("JOB_COMPLETION_INDEX is 3, and no variable has the number of shares"),
+            "{uncounted}"
         );
         let beyond = error_for(&[("CI_NODE_INDEX", "4"), ("CI_NODE_TOTAL", "3")], None);
         assert!(beyond.contains("CI_NODE_INDEX is 4, the first is 1, of 3"), "{beyond}");

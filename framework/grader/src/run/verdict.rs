@@ -55,13 +55,13 @@ fn trusted(run: &Run, record: Record, ended: &EndedRun) -> Judgement {
     {
         return no_excuse(run, record, &why);
     }
-    let failure = (verdict != Verdict::Pass).then(|| of_harness(run, &record.finding));
+    let failure = (verdict != Verdict::Pass).then(|| harness_failure(run, &record.finding));
     Judgement { verdict, failure, record: Some(record) }
 }
 
 /// The failure that the harness has found, cleaned for display. Its replay command is replaced with
 /// the grader's, which includes the expected event hash.
-fn of_harness(run: &Run, finding: &Finding) -> Failure {
+fn harness_failure(run: &Run, finding: &Finding) -> Failure {
     let mut failure = finding.failure.clone().unwrap_or_default();
     failure.change_texts(|text| *text = clean(text));
     let test = run.test.clone();
@@ -73,21 +73,21 @@ fn of_harness(run: &Run, finding: &Finding) -> Failure {
 /// too many threads. The harness cannot detect all of these cases itself.
 fn cause_in_run(record: &Record, ended: &EndedRun) -> Option<String> {
     let own_cpu = record.finding.lateness.map(|overload| overload.own_cpu);
-    let of_others = own_cpu.map(|own_cpu| ended.used.cpu.saturating_sub(own_cpu));
+    let children_cpu = own_cpu.map(|own_cpu| ended.used.cpu.saturating_sub(own_cpu));
     if 0 < ended.used.processes_max {
         return Some("it started processes, which no Raft needs".to_owned());
     }
     if OWN_THREADS_MIN <= ended.used.tasks_max {
         return Some(format!("it had {} threads", ended.used.tasks_max));
     }
-    let of_others = of_others.filter(|cpu| Overload::is_self_made(*cpu, ended.wall))?;
-    Some(format!("processes that it started used {:.1} s of CPU time", of_others.as_secs_f64()))
+    let children_cpu = children_cpu.filter(|cpu| Overload::is_self_made(*cpu, ended.wall))?;
+    Some(format!("processes that it started used {:.1} s of CPU time", children_cpu.as_secs_f64()))
 }
 
 /// Turns an inconclusive run into an aborted one, because the code under test caused the overload.
 fn no_excuse(run: &Run, record: Record, why: &str) -> Judgement {
     let headline = "the code under test prevented a decision";
-    let reported = of_harness(run, &record.finding);
+    let reported = harness_failure(run, &record.finding);
     let reported_facts = reported.facts.iter().map(|fact| fact.words.as_str());
     let facts: Vec<&str> = [why, &reported.symptom].into_iter().chain(reported_facts).collect();
     let meaning = "a run does not pass if its own code prevents a decision";

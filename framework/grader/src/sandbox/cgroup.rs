@@ -233,14 +233,14 @@ impl Drop for JobGroup {
 fn folder(mounts: &str, kind: &str, controller: Option<&str>, path: &str) -> Option<PathBuf> {
     mounts.lines().find_map(|line| {
         // `ID PARENT MAJOR:MINOR ROOT PLACE OPTIONS ... - KIND SOURCE OPTIONS`
-        let (of_mount, of_kind) = line.split_once(" - ")?;
-        let mut of_kind = of_kind.split_whitespace();
-        let is_kind = of_kind.next() == Some(kind);
-        let options = of_kind.nth(1).unwrap_or_default();
+        let (mount_fields, kind_fields) = line.split_once(" - ")?;
+        let mut kind_fields = kind_fields.split_whitespace();
+        let is_kind = kind_fields.next() == Some(kind);
+        let options = kind_fields.nth(1).unwrap_or_default();
         let has = |name: &str| options.split(',').any(|option| option == name);
-        let mut of_mount = of_mount.split_whitespace().skip(3);
-        let root = of_mount.next()?;
-        let place = of_mount.next()?;
+        let mut mount_fields = mount_fields.split_whitespace().skip(3);
+        let root = mount_fields.next()?;
+        let place = mount_fields.next()?;
         let below = path.strip_prefix(if root == "/" { "" } else { root })?;
         (is_kind && controller.is_none_or(has))
             .then(|| PathBuf::from(place).join(below.trim_start_matches('/')))

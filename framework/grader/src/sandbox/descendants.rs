@@ -95,8 +95,8 @@ pub(crate) fn families(
     }
     roots
         .map(|root| {
-            let of_group = processes.iter().filter(|stat| stat.group == root);
-            let mut open: Vec<u32> = of_group.map(|stat| stat.process).chain([root]).collect();
+            let in_group = processes.iter().filter(|stat| stat.group == root);
+            let mut open: Vec<u32> = in_group.map(|stat| stat.process).chain([root]).collect();
             let mut family = HashSet::new();
             while let Some(process) = open.pop() {
                 if family.insert(process) {

@@ -144,11 +144,11 @@ fn end_all(init: &mut Child) -> io::Result<()> {
 
 /// Sends the result to the grader, on the socket that is this process's stdin.
 pub(super) fn say(fate: &Fate) {
-    let told = control().and_then(|mut control| {
+    let reported = control().and_then(|mut control| {
         control.write_all((serde_json::to_string(fate)? + "\n").as_bytes())
     });
     // There is nobody else to inform; the grader notices that the message is missing.
-    drop(told);
+    drop(reported);
 }
 
 /// A duplicate of the control socket, which is this process's stdin. The job does not inherit it.

@@ -50,7 +50,7 @@ impl Key {
     }
 
     /// The same key, for a member of this group.
-    pub(crate) fn of_group(self, group: impl Into<String>) -> Self {
+    pub(crate) fn in_group(self, group: impl Into<String>) -> Self {
         Key { group: Some(group.into()), ..self }
     }
 }
@@ -173,7 +173,7 @@ mod tests {
 
     #[test]
     fn only_the_members_of_one_group_share_a_candidate() {
-        let member = |group| Identity::from_iter([Key::new(Proof::Team, "T 1").of_group(group)]);
+        let member = |group| Identity::from_iter([Key::new(Proof::Team, "T 1").in_group(group)]);
         let upload = each(Proof::Team, &["T 1"]);
         assert_eq!(identify(&["T_1", "T_1"].map(member), &upload), vec![Match::Sure(0); 2]);
         let found = identify(&["T_1", "T 1"].map(member), &upload);

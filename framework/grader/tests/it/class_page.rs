@@ -30,19 +30,19 @@ fn the_class_page_has_each_submission_and_test_and_counts_broken_rules() {
     let page = lab.read("class.html");
     let class = data(&page);
     assert_eq!(class["parts"], json!([{ "part": "2A", "title": "fakes", "tests": ["passes"] }]));
-    let of_each = |field: &str| -> Vec<Value> {
+    let column = |field: &str| -> Vec<Value> {
         let submissions = class["submissions"].as_array().expect("submissions");
         submissions.iter().map(|submission| submission[field].clone()).collect()
     };
-    assert_eq!(of_each("name"), ["ann", "bob", "cleo"]);
-    assert_eq!(of_each("status"), ["graded", "graded", "does not compile"]);
+    assert_eq!(column("name"), ["ann", "bob", "cleo"]);
+    assert_eq!(column("status"), ["graded", "graded", "does not compile"]);
     let failed = json!([{ "passed": 0, "counted": 2, "left_out": 0 }]);
-    assert_eq!(of_each("tests")[..2], [failed.clone(), failed]);
+    assert_eq!(column("tests")[..2], [failed.clone(), failed]);
     let rule = json!([
         { "rule": "C4", "meaning": "apply what is committed", "submissions": 2, "runs": 4 }
     ]);
     assert_eq!(class["rules"], rule);
-    let message = of_each("message")[2].to_string();
+    let message = column("message")[2].to_string();
     assert!(message.contains("<script>alert(1)"), "the message is in the data: {message}");
     assert_eq!(page.matches("<script").count(), 2, "the data and the script of the page");
 }

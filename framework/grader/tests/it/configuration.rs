@@ -61,13 +61,13 @@ fn a_part_without_points_needs_no_sum_and_gives_no_points() {
 fn a_part_can_set_the_number_of_runs() {
     let fixture =
         two_tests().changed("points = 20", "points = 20\nruns = { virtual = 3, real = 2 }");
-    let of_part = fixture.run(&[]);
-    assert!(of_part.out.contains("10 runs: 5 passed, 5 failed"), "{}", of_part.out);
-    let of_flag = fixture.run(&["--runs", "1"]);
+    let by_part = fixture.run(&[]);
+    assert!(by_part.out.contains("10 runs: 5 passed, 5 failed"), "{}", by_part.out);
+    let by_flag = fixture.run(&["--runs", "1"]);
     assert!(
-        of_flag.out.contains("6 runs: 3 passed, 3 failed"),
+        by_flag.out.contains("6 runs: 3 passed, 3 failed"),
         "--runs is stronger than the file: {}",
-        of_flag.out
+        by_flag.out
     );
     assert_eq!(
         fixture.changed("virtual = 3", "virtual = 0").run(&[]).code,
@@ -79,10 +79,10 @@ fn a_part_can_set_the_number_of_runs() {
 #[test]
 fn a_part_can_name_the_tests_for_the_real_clock() {
     let fixture = two_tests().changed("points = 20", "points = 20\nreal_tests = [\"passes\"]");
-    let of_both = fixture.run(&["--runs", "1"]);
-    assert!(of_both.out.contains("3 runs: 2 passed, 1 failed"), "{}", of_both.out);
-    let of_real = fixture.run(&["--clock", "real"]);
-    assert!(of_real.out.contains("2 runs: 1 passed, 1 failed"), "{}", of_real.out);
+    let both_clocks = fixture.run(&["--runs", "1"]);
+    assert!(both_clocks.out.contains("3 runs: 2 passed, 1 failed"), "{}", both_clocks.out);
+    let real_only = fixture.run(&["--clock", "real"]);
+    assert!(real_only.out.contains("2 runs: 1 passed, 1 failed"), "{}", real_only.out);
     assert_refused(
         &fixture.changed("[\"passes\"]", "[\"pases\"]"),
         "

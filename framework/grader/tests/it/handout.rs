@@ -188,11 +188,11 @@ fn a_hand_out_has_the_version_of_the_project_until_its_framework_changes() {
         command.env("LAB_WORKSPACE", workspace).arg("--version");
         run(command).out
     };
-    let of_project = version(project());
-    assert!(of_project.starts_with(concat!("raftlab ", env!("CARGO_PKG_VERSION"), " (")));
-    assert_eq!(version(folder.path()), of_project);
+    let project_version = version(project());
+    assert!(project_version.starts_with(concat!("raftlab ", env!("CARGO_PKG_VERSION"), " (")));
+    assert_eq!(version(folder.path()), project_version);
     fs::write(folder.path().join("labrt/src/more.rs"), "").expect("a file");
-    assert_ne!(version(folder.path()), of_project);
+    assert_ne!(version(folder.path()), project_version);
 }
 
 /// Runs `handout --check` with a shell script in place of cargo. Returns the folder of the project,

@@ -201,14 +201,14 @@ fn a_hand_out_may_be_below_the_project_or_a_hand_out_and_no_other_settings() {
         fs::create_dir_all(folder.path().join(name)).expect("a folder");
     }
     fs::copy(project().join("grade.sh"), folder.path().join("lab/grade.sh")).expect("the script");
-    let of_project = fs::read_to_string(project().join(".cargo/config.toml")).unwrap_or_default();
-    let of_hand_out = include_str!("../../../../handout/.cargo/config.toml");
-    fs::write(folder.path().join("lab/.cargo/config.toml"), of_hand_out).expect("a file");
+    let in_project = fs::read_to_string(project().join(".cargo/config.toml")).unwrap_or_default();
+    let in_hand_out = include_str!("../../../../handout/.cargo/config.toml");
+    fs::write(folder.path().join("lab/.cargo/config.toml"), in_hand_out).expect("a file");
     let alias = "# A comment.\n\n[alias]\nxtask = \"run --package xtask --\"\n";
     for (settings, is_refused) in [
-        (of_project, false),
-        (of_hand_out.to_owned(), false),
-        (format!("{of_hand_out}linker = \"cc\"\n"), true),
+        (in_project, false),
+        (in_hand_out.to_owned(), false),
+        (format!("{in_hand_out}linker = \"cc\"\n"), true),
         (alias.to_owned(), false),
         (format!("{alias}[build]\njobs = 1\n"), true),
         (alias.replace("xtask =", "clippy ="), true),

@@ -147,9 +147,9 @@ fn assert_no_circle(folder: &str, known_use: [&str; 2]) {
 
 #[test]
 fn the_search_finds_a_circle_and_no_chain() {
-    let uses_of = |of: [(&str, &str); 3]| {
+    let uses_of = |files: [(&str, &str); 3]| {
         let code = |(name, code): (&str, &str)| (name.to_owned(), code.to_owned());
-        uses(&of.map(code).into())
+        uses(&files.map(code).into())
     };
     let chain =
         uses_of([("a", "\nuse crate::b::{C, d::E};"), ("b", ""), ("b::d", "\nuse super::Y;")]);

@@ -27,10 +27,10 @@ fn output_of(args: &[&str], code: i32) -> GraderOutput {
 
 #[test]
 fn rules_breaks_and_mutants_are_selected_by_name() {
-    let of_rule = output_of(&["E5", "--list"], 0).out;
-    assert_eq!(of_rule.lines().count(), 3, "E5a, E5b and E5c, and no other rule:\n{of_rule}");
-    let of_break = output_of(&["E10a", "--list"], 0).out;
-    assert_eq!(of_break.lines().count(), 2, "E10a and E10a2:\n{of_break}");
+    let by_rule = output_of(&["E5", "--list"], 0).out;
+    assert_eq!(by_rule.lines().count(), 3, "E5a, E5b and E5c, and no other rule:\n{by_rule}");
+    let by_break = output_of(&["E10a", "--list"], 0).out;
+    assert_eq!(by_break.lines().count(), 2, "E10a and E10a2:\n{by_break}");
     let one = output_of(&["E10a2", "--list"], 0).out;
     assert!(one.starts_with("E10a2 "), "one mutant, with its description:\n{one}");
     let variants = output_of(&["--variants", "--list"], 0).out;

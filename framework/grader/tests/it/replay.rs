@@ -54,11 +54,14 @@ fn replay_and_stress_get_the_variables_of_the_user_and_a_grading_gets_none() {
     assert_eq!(with_variable(fixture.subcommand("stress", &["--runs", "2"])).code, 1);
     assert_eq!(with_variable(fixture.command(&[])).code, 0, "no score depends on a variable");
 
-    let of_grading = ["2A", "--seed", "7", "--expect", "000000000000feed"];
-    let output = with_variable(fixture.subcommand("replay", &of_grading));
+    let as_in_grading = ["2A", "--seed", "7", "--expect", "000000000000feed"];
+    let output = with_variable(fixture.subcommand("replay", &as_in_grading));
     assert_eq!(output.code, 0, "{}", output.out);
     assert!(output.err.contains("so it ran without them, as in a grading"), "{}", output.err);
-    assert!(!replay(&fixture, &of_grading).err.contains("variables"), "the first run is the same");
+    assert!(
+        !replay(&fixture, &as_in_grading).err.contains("variables"),
+        "the first run is the same"
+    );
 }
 
 #[test]

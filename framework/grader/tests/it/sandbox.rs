@@ -222,10 +222,10 @@ fn a_tree_of_processes_is_ended_completely() {
     let output = run("starts_a_tree", strongest());
     assert_eq!((output.code, output.counts().as_str()), (0, "1 run: 1 passed"), "{}", output.out);
     let processes = std::fs::read_dir("/proc").expect("processes").flatten();
-    let of_tree = |line: &Vec<u8>| line.windows(7).any(|bytes| bytes == b"--tree=");
+    let is_in_tree = |line: &Vec<u8>| line.windows(7).any(|bytes| bytes == b"--tree=");
     let left = processes
         .filter_map(|process| std::fs::read(process.path().join("cmdline")).ok())
-        .filter(of_tree);
+        .filter(is_in_tree);
     assert_eq!(left.count(), 0, "some processes of the tree still run");
 }
 

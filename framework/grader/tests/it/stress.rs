@@ -239,8 +239,8 @@ fn shares_can_be_merged_again_and_again() {
         let folders = std::fs::read_dir(fixture.path(folder).join("failures")).expect("failures");
         folders.map(|run| run.expect("a folder").file_name()).collect::<BTreeSet<_>>()
     };
-    let of_the_shares: BTreeSet<_> = shares.into_iter().flat_map(kept).collect();
-    assert_eq!(kept("merged"), of_the_shares, "the kept files are copied too");
+    let kept_by_shares: BTreeSet<_> = shares.into_iter().flat_map(kept).collect();
+    assert_eq!(kept("merged"), kept_by_shares, "the kept files are copied too");
     let once_more = merge(&fixture, &["merged"]);
     assert_eq!(once_more.table(), merged.table(), "merging again changes nothing");
 }
@@ -347,7 +347,7 @@ fn a_run_that_began_on_a_full_disk_starts_again() {
 }
 
 #[test]
-fn of_two_commands_in_one_folder_the_second_waits() {
+fn the_second_command_in_one_folder_waits() {
     let fixture = Fixture::new(&["passes"]);
     let args = ["--runs", "3", "--out", "night", "--resume"];
     assert!(!stress(&fixture, &args).err.contains("wait "), "it is alone");

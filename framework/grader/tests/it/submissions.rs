@@ -292,10 +292,10 @@ fn shares_of_a_class_are_merged_to_what_one_machine_finds() {
     assert_eq!(merged.code, 1, "{}{}", merged.out, merged.err);
     assert!(merged.out.ends_with("4 submissions, 7.5 points on average\n"), "{}", merged.out);
     for file in ["scores.csv", "ann/report.md", "dan/build.txt", "cleo/runs.jsonl"] {
-        let of =
+        let table_in =
             |out: &str| fs::read_to_string(lab.folder.path().join(out).join(file)).expect(file);
         let lines = |text: String| text.lines().count();
-        assert_eq!(lines(of("all")), lines(of("results")), "{file}");
+        assert_eq!(lines(table_in("all")), lines(table_in("results")), "{file}");
     }
     let scores = |out: &str| fs::read_to_string(lab.folder.path().join(out).join("scores.csv"));
     assert_eq!(scores("all").expect("scores"), lab.read("scores.csv"), "the points are the same");
@@ -387,16 +387,16 @@ fn a_crate_that_is_not_submitted_has_no_runs_and_no_points() {
     let battery =
         battery.expect("the battery").replace("passes: test", "passes: test\\n3A::basic: test");
     lab.write("lab/tests/src/lib.rs", battery);
-    let of_kv = "[part.3A]\ntitle = \"service\"\npoints = 5\ncurve = \"quadratic\"\n\
+    let service_part = "[part.3A]\ntitle = \"service\"\npoints = 5\ncurve = \"quadratic\"\n\
                  [part.3A.tests]\nbasic = 5\n";
-    lab.write("points.toml", format!("{POINTS}{of_kv}"));
+    lab.write("points.toml", format!("{POINTS}{service_part}"));
     lab.submit("ann", GOOD);
     lab.submit("bob", GOOD);
     lab.write("submissions/bob/kvraft/src/lib.rs", "");
     let output = lab.grade(&[]);
     assert_eq!(output.code, 1, "{}", output.err);
-    let of_ann = lab.json("ann/grading.json");
-    let basic = &of_ann["parts"][1]["tests"][0];
+    let ann_report = lab.json("ann/grading.json");
+    let basic = &ann_report["parts"][1]["tests"][0];
     assert_eq!(basic["runs"].as_array().map(Vec::len), Some(0), "{basic}");
     assert_eq!(
         (&basic["points"], &basic["points_undecided"]),
@@ -404,8 +404,8 @@ fn a_crate_that_is_not_submitted_has_no_runs_and_no_points() {
         "{basic}"
     );
     assert!(lab.read("ann/report.md").contains("does not have the crate"), "it gives the reason");
-    let of_bob = lab.json("bob/grading.json");
-    assert_eq!(of_bob["parts"][1]["tests"][0]["runs"].as_array().map(Vec::len), Some(2));
+    let bob_report = lab.json("bob/grading.json");
+    assert_eq!(bob_report["parts"][1]["tests"][0]["runs"].as_array().map(Vec::len), Some(2));
     assert_eq!(lab.grade(&["3A"]).code, 1, "the exit code must show the missing crate");
 }
 

@@ -44,11 +44,11 @@ fn lifetime(code: &str) -> Option<(&str, &str)> {
 fn projection(code: &str) -> Option<usize> {
     code.match_indices("impl<").map(|(at, _)| at).find(|at| {
         let Some((head, body)) = code[*at..].split_once('{') else { return false };
-        let Some((_, of)) = head.rsplit_once(" for ") else { return false };
-        let of = of.split_whitespace().next().unwrap_or_default();
+        let Some((_, target)) = head.rsplit_once(" for ") else { return false };
+        let target = target.split_whitespace().next().unwrap_or_default();
         let is_any = head.split(['<', ',', '>']).any(|parameter| {
             parameter.split_once(':').is_some_and(|(name, bounds)| {
-                name.trim() == of && bounds.split('+').any(|bound| bound.trim() == "?Sized")
+                name.trim() == target && bounds.split('+').any(|bound| bound.trim() == "?Sized")
             })
         });
         is_any && body.trim_start().starts_with("type ")

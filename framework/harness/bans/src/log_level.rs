@@ -9,7 +9,7 @@ use crate::tokens::Code;
 /// A message for each file of a submission that sets the level. Each file is given as its name and
 /// its text.
 pub fn find_log_level<'a>(files: impl Iterator<Item = (&'a str, &'a str)>) -> Vec<String> {
-    Code::of_crate(files).iter().filter_map(log_level_in).collect()
+    Code::read_crate(files).iter().filter_map(log_level_in).collect()
 }
 
 pub(crate) fn log_level_in(code: &Code<'_>) -> Option<String> {

@@ -27,15 +27,15 @@ pub fn original_manifests(workspace: &Path) -> Vec<Manifest> {
     if is_project(workspace) {
         return Vec::new();
     }
-    let of_crate = |krate| Manifest {
+    let crate_manifest = |krate| Manifest {
         path: format!("{krate}/Cargo.toml").into(),
         original: format!("{ORIGINALS}/{krate}.toml").into(),
     };
-    let of_root = Manifest {
+    let root_manifest = Manifest {
         path: "Cargo.toml".into(),
         original: format!("{ORIGINALS}/workspace.toml").into(),
     };
-    STUDENT_CRATES.map(of_crate).into_iter().chain([of_root]).collect()
+    STUDENT_CRATES.map(crate_manifest).into_iter().chain([root_manifest]).collect()
 }
 
 /// The tables that decide whether a crate compiles, or how it behaves.

@@ -25,7 +25,7 @@ const FILE_CFG_TEST: [&str; 8] = ["#", "!", "[", "cfg", "(", "test", ")", "]"];
 
 impl<'a> Code<'a> {
     /// The code of one crate's files, each given as its name and its text.
-    pub(crate) fn of_crate(files: impl Iterator<Item = (&'a str, &'a str)>) -> Vec<Self> {
+    pub(crate) fn read_crate(files: impl Iterator<Item = (&'a str, &'a str)>) -> Vec<Self> {
         let mut all: Vec<Self> = files.map(|(name, text)| Self::new(name, text)).collect();
         let test_modules: Vec<&str> = all.iter().flat_map(|it| it.test_modules.clone()).collect();
         all.retain(|code| {

@@ -60,12 +60,12 @@ pub fn skipped_unit_tests(workspace: &Path) -> Vec<String> {
         all.any(|it| tokenize(&it.text).windows(TEST.len()).any(|next| starts_with(next, &TEST)))
     };
     let skipped = STUDENT_CRATES.into_iter().filter(is_skipped).filter(has_tests);
-    let tell = |krate| {
+    let warning = |krate| {
         format!(
             "no part of this hand-out uses {krate} yet, so only `cargo test -p {krate}` runs its tests"
         )
     };
-    skipped.map(tell).collect()
+    skipped.map(warning).collect()
 }
 
 fn default_members(workspace: &Path) -> Option<Vec<Value>> {

@@ -38,11 +38,11 @@ pub fn warnings(workspace: &Path) -> Vec<String> {
 pub fn warnings_of_files<'a>(
     files: impl Iterator<Item = (&'a str, &'a str)> + Clone,
 ) -> Vec<String> {
-    let of_crate = |krate: &&str| {
+    let crate_warnings = |krate: &&str| {
         let own = files.clone().filter(|(name, _)| name.split('/').next() == Some(krate));
-        uncontrolled_uses(&Code::of_crate(own))
+        uncontrolled_uses(&Code::read_crate(own))
     };
-    STUDENT_CRATES.iter().flat_map(of_crate).collect()
+    STUDENT_CRATES.iter().flat_map(crate_warnings).collect()
 }
 
 /// Describes the first thing in the students' crates of `workspace` that may make two runs of one
@@ -80,15 +80,15 @@ fn crates_in(workspace: &Path) -> impl Iterator<Item = Vec<Source>> {
 }
 
 fn code_of(sources: &[Source]) -> Vec<Code<'_>> {
-    Code::of_crate(sources.iter().map(|source| (source.name.as_str(), source.text.as_str())))
+    Code::read_crate(sources.iter().map(|source| (source.name.as_str(), source.text.as_str())))
 }
 
 fn uncontrolled_uses(code: &[Code<'_>]) -> Vec<String> {
     let paths = full_paths(code);
     let uses =
         paths.iter().filter_map(|it| Some((it.file, it.line, Uncontrolled::find(&it.text)?)));
-    let tell = |(file, line, item): (&str, usize, &Uncontrolled)| {
+    let warning = |(file, line, item): (&str, usize, &Uncontrolled)| {
         format!("{file}:{line} uses {}: {}; use {}", item.path, item.reason, item.instead)
     };
-    BTreeSet::from_iter(uses).into_iter().map(tell).collect()
+    BTreeSet::from_iter(uses).into_iter().map(warning).collect()
 }

@@ -85,7 +85,7 @@ fn conclude(course: Result<(), Error>, verdict: Result<(), Error>) -> Result<(),
     match course {
         Ok(()) => {}
         Err(Error::ServerEnded(text) | Error::CheckFailed(text)) => failures.push(text),
-        Err(of_the_machine) => return Err(of_the_machine),
+        Err(machine_error) => return Err(machine_error),
     }
     if let Err(Error::CheckFailed(text)) = &verdict {
         failures.push(text.clone());

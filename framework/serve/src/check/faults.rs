@@ -106,19 +106,19 @@ impl<'a> Faults<'a> {
         let killed: Vec<String> = killed.map(usize::to_string).collect();
         if !killed.is_empty() {
             self.kill_count += killed.len() as u32;
-            self.note(&format!("kill server {}", killed.join(", ")));
+            self.record_fault(&format!("kill server {}", killed.join(", ")));
         }
     }
 
     fn cut_off(&mut self, server: usize) {
         self.cluster.cut_off(server);
         self.cut_count += 1;
-        self.note(&format!("cut off server {server}"));
+        self.record_fault(&format!("cut off server {server}"));
     }
 
     /// Prints a fault with its time on the history's clock, so that a reader can match it with the
     /// evidence of a failure.
-    fn note(&self, fault: &str) {
+    fn record_fault(&self, fault: &str) {
         let seconds = self.record.now().as_secs_f64();
         let answer_count = self.record.answer_count();
         say(format_args!("{seconds:>7.3} s  {fault}, after {answer_count} answers"));

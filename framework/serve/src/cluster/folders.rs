@@ -8,7 +8,7 @@ use crate::error::Error;
 use crate::members::{FolderId, Members};
 
 /// The data folder of `server`, in the folder of its cluster.
-pub(super) fn of_server(folder: &Path, server: usize) -> PathBuf {
+pub(super) fn for_server(folder: &Path, server: usize) -> PathBuf {
     folder.join(format!("server-{server}"))
 }
 
@@ -21,7 +21,7 @@ pub(super) fn check(
 ) -> Result<Vec<Vec<FolderId>>, Error> {
     let mut each = Vec::new();
     for me in 0..count {
-        let stored = members_in(&of_server(folder, me.into()), me, count)?;
+        let stored = members_in(&for_server(folder, me.into()), me, count)?;
         each.push(stored.unwrap_or_else(|| Members::new(me.into(), count.into())));
     }
     let mut declared = Vec::new();

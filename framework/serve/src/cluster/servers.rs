@@ -88,7 +88,7 @@ impl Cluster {
                 service.timeout,
             );
             let mut args: Vec<OsString> = args.split(' ').map(OsString::from).collect();
-            args.push(folders::of_server(folder, me).into());
+            args.push(folders::for_server(folder, me).into());
             args.extend(lost_folders[me].iter().map(|it| format!("--lost-folder={it}").into()));
             args.extend(service.snapshot_above.map(|it| format!("--snapshot-above={it}").into()));
             let log = folder.join(format!("server-{me}.log"));

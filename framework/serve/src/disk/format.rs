@@ -87,7 +87,7 @@ impl<'a> Save<'a> {
 
     /// The difference between `old` and a save that ends in `tail`. A `snapshot` of `None` keeps
     /// the old one. The bytes before the tail are not compared, because there may be many.
-    pub(super) fn of_tail(old: &Contents, tail: &'a Tail, snapshot: Option<&'a [u8]>) -> Self {
+    pub(super) fn from_tail(old: &Contents, tail: &'a Tail, snapshot: Option<&'a [u8]>) -> Self {
         let mut raft_state = Change::between(&old.raft_state[tail.offset..], &tail.bytes);
         raft_state.kept += tail.offset;
         let snapshot = match snapshot {
@@ -161,8 +161,8 @@ pub(super) fn read(file: &[u8]) -> Result<(Owner, Contents), Flaw> {
     let mut rest = &blocks[..];
     let mut number = 1;
     loop {
-        let of_save = rest.iter().map_while(|block| block.filter(|block| block.save == number));
-        let payloads: Vec<&[u8]> = of_save.map(|block| block.payload).collect();
+        let save_blocks = rest.iter().map_while(|block| block.filter(|block| block.save == number));
+        let payloads: Vec<&[u8]> = save_blocks.map(|block| block.payload).collect();
         let payload = payloads.concat();
         let Some(save) = Save::decode(&payload, &contents) else { break };
         save.apply(&mut contents);

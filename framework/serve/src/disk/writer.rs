@@ -76,7 +76,7 @@ impl Disk {
         snapshot: Option<&[u8]>,
     ) -> Result<(), DiskError> {
         let began = Instant::now();
-        let save = Save::of_tail(&self.folder.contents, raft_state, snapshot);
+        let save = Save::from_tail(&self.folder.contents, raft_state, snapshot);
         if !save.changes(&self.folder.contents) {
             return Ok(());
         }

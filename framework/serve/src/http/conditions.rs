@@ -17,7 +17,7 @@ pub(crate) enum Condition {
 }
 
 /// The condition of a PUT or POST to a key. Refuses one that is false or cannot be guaranteed.
-pub(crate) fn of_write(headers: &HeaderMap) -> Result<Condition, Refusal> {
+pub(crate) fn for_write(headers: &HeaderMap) -> Result<Condition, Refusal> {
     if headers.get_all(IF_MATCH).iter().any(|value| value != "*") {
         return Err(failed("`If-Match` with an entity tag is not supported: values have no tags"));
     }

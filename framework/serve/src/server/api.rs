@@ -57,7 +57,7 @@ impl Api {
             _ => return Err(Refusal::other_method("GET, HEAD, PUT, POST")),
         };
         // Reads ignore conditions: caches add them, and the whole value is always a safe answer.
-        if !head.method.is_safe() && conditions::of_write(&head.headers)? == Condition::KeyExists {
+        if !head.method.is_safe() && conditions::for_write(&head.headers)? == Condition::KeyExists {
             return match self.service.write_if_present(key, operation).await {
                 Ok(true) => Ok(http::text(StatusCode::NO_CONTENT, "")),
                 Ok(false) => Err(conditions::missing_key()),

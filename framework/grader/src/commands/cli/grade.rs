@@ -133,11 +133,11 @@ impl GradeArgs {
         if clocks == ClockChoice::Both {
             // The CPU-heavy tests run only under the virtual clock, so more real-clock runs fit on
             // a core.
-            parallel_runs.of_real = 16 * parallel_runs.of_virtual;
+            parallel_runs.real_clock = 16 * parallel_runs.virtual_clock;
         }
         let parallel_runs = PerClock {
-            of_virtual: self.jobs.map_or(parallel_runs.of_virtual, usize::from),
-            of_real: self.real_jobs.map_or(parallel_runs.of_real, usize::from),
+            virtual_clock: self.jobs.map_or(parallel_runs.virtual_clock, usize::from),
+            real_clock: self.real_jobs.map_or(parallel_runs.real_clock, usize::from),
         };
         Plan {
             grading,

@@ -251,7 +251,7 @@ impl BatteryArgs {
     pub(crate) fn grading(&self, words: &[String]) -> Result<Grading, GradeError> {
         let grading = match &self.grading {
             Some(file) => Grading::read(file, file)?,
-            None => Grading::of_project(&self.place.workspace)?,
+            None => Grading::read_in_project(&self.place.workspace)?,
         };
         let grading = grading.with_hidden(self.hidden.as_deref())?;
         selection::with_named_parts(grading, &self.place.workspace, words)

@@ -81,7 +81,7 @@ fn grade_in_batches(
         built_count += builder.build(batch)?;
         let goal = if rest.is_empty() { "the end" } else { "the next builds" };
         make_runs_with(batch, plan, runner, goal, |batch| builder.optimise(batch))?;
-        batch.iter_mut().try_for_each(|it| it.trouble.take().map_or(Ok(()), Err))?;
+        batch.iter_mut().try_for_each(|it| it.first_error.take().map_or(Ok(()), Err))?;
         runner.end_idle_processes();
         remove_folder(&builder.folder())?;
     }
@@ -90,7 +90,7 @@ fn grade_in_batches(
 
 /// The number of batteries at a time. A submission may need a second one that is optimised.
 fn batch_size(plan: &Plan, builder: &Builder<'_>, runner: &Runner) -> usize {
-    let wanted = SUBMISSIONS_PER_JOB * plan.parallel_runs.of_virtual;
+    let wanted = SUBMISSIONS_PER_JOB * plan.parallel_runs.virtual_clock;
     let (Ok(disk), Ok(battery)) =
         (rustix::fs::statvfs(runner.scratch()), builder.framework.battery.metadata())
     else {

@@ -162,7 +162,7 @@ impl<'a> Builder<'a> {
         let Builder { ref framework, optimisation, plan, runner, .. } = *self;
         let count = tasks.len();
         let speed = self.speed();
-        let mut trouble = None;
+        let mut first_error = None;
         let began = Instant::now();
         let mut built_count = 0;
         let build = |(index, sources): Task| {
@@ -175,7 +175,7 @@ impl<'a> Builder<'a> {
             Some((index, result, began.elapsed()))
         };
         in_parallel(
-            plan.parallel_runs.of_virtual,
+            plan.parallel_runs.virtual_clock,
             tasks.into_iter(),
             build,
             |(index, result, took)| {
@@ -183,10 +183,10 @@ impl<'a> Builder<'a> {
                 if has_errors && !self.is_checked.swap(true, Ordering::Relaxed) {
                     let home = &self.folder().join("reference");
                     let task = BuildTask { home, runner, optimisation };
-                    trouble =
+                    first_error =
                         check_builder(framework, task, submissions[index].sources.as_deref()).err();
                 }
-                if trouble.is_some() {
+                if first_error.is_some() {
                     return false;
                 }
                 let submission = &mut submissions[index];
@@ -207,7 +207,7 @@ impl<'a> Builder<'a> {
                 true
             },
         )?;
-        trouble.map_or(Ok(()), Err)
+        first_error.map_or(Ok(()), Err)
     }
 }
 

@@ -33,7 +33,7 @@ pub(super) struct Reference(BTreeMap<&'static str, HashSet<u64>>);
 impl Reference {
     /// Reads the reference in `workspace`. The result is empty in a hand-out, whose crates are the
     /// student's own.
-    pub(super) fn of_project(workspace: &Path) -> Self {
+    pub(super) fn read(workspace: &Path) -> Self {
         let read = |folder: &Path| sources_in(folder).unwrap_or_default();
         let solved = read(workspace);
         let skeleton = read(&workspace.join("handout"));
@@ -99,7 +99,7 @@ mod tests {
     #[allow(clippy::print_stdout, reason = "`--nocapture` shows the shares to a person")]
     fn a_disguised_copy_gets_a_remark_and_other_solutions_get_none() {
         let project = Path::new(env!("CARGO_MANIFEST_DIR")).join("../..");
-        let reference = Reference::of_project(&project);
+        let reference = Reference::read(&project);
         let remark = |name: &str, sources: &Sources| {
             println!("{name}: {:?}", Vec::from_iter(reference.percents(sources)));
             reference.remark(sources)

@@ -203,7 +203,7 @@ fn grade_folder(args: &GradeArgs, ledger: &mut Transaction) -> Result<u8, GradeE
         }
     }
     let code = print_table(args, shown, cpu);
-    published.tell();
+    published.print();
     Ok(code)
 }
 
@@ -234,7 +234,7 @@ fn grade_groups<'a>(
     let mut places = Vec::new();
     for group in groups {
         let (mut submission, place) = Submission::take(&group.first, setting)?;
-        submission.trouble.take().map_or(Ok(()), Err)?;
+        submission.first_error.take().map_or(Ok(()), Err)?;
         submissions.push(submission);
         places.push((&group.first, place));
     }
@@ -256,12 +256,12 @@ fn grade_groups<'a>(
 /// The CPU time that each submission needed, so that a course can plan the next grading. `None` if
 /// no submission was built.
 fn cpu_text(runner: &Runner, built_count: usize) -> Option<String> {
-    let [build, of_virtual, of_real] = [None, Some(Clock::Virtual), Some(Clock::Real)]
+    let [build, virtual_s, real_s] = [None, Some(Clock::Virtual), Some(Clock::Real)]
         .map(|clock| runner.cpu_of(clock).as_secs_f64() / built_count as f64);
     (0 < built_count).then(|| {
         format!(
-            "CPU seconds for each submission: {build:.1} to build, {of_virtual:.1} under the virtual clock, \
-             {of_real:.1} under the real clock"
+            "CPU seconds for each submission: {build:.1} to build, {virtual_s:.1} under the virtual clock, \
+             {real_s:.1} under the real clock"
         )
     })
 }

@@ -128,8 +128,8 @@ impl Folder<'_> {
         tests: &[String],
         grading: &Grading,
     ) -> Result<(), GradeError> {
-        let Some(of_lines) = self.parts_of_lines() else { return Ok(()) };
-        let earlier = self.settings.map_or(of_lines, |old| old.parts.clone());
+        let Some(graded_parts) = self.parts_of_lines() else { return Ok(()) };
+        let earlier = self.settings.map_or(graded_parts, |old| old.parts.clone());
         let has_other_tests = self.settings.is_some_and(|old| {
             select(&old.selection, grading).ok().is_none_or(|earlier| earlier != tests)
         });
@@ -235,8 +235,8 @@ pub(crate) fn grading(
     words: &[String],
     recalled: &mut Vec<String>,
 ) -> Result<(Grading, PointsFile, Option<String>), GradeError> {
-    let of_lab = args.place.workspace.join(points::FILE);
-    let lab_has = |text: &str| fs::read_to_string(&of_lab).is_ok_and(|own| own == text);
+    let lab_file = args.place.workspace.join(points::FILE);
+    let lab_has = |text: &str| fs::read_to_string(&lab_file).is_ok_and(|own| own == text);
     let (path, main) = match (&args.grading, old.map(|old| &old.points)) {
         (Some(file), _) => (absolute(file), Grading::read(file, file)?),
         // The file may have been edited for the next deadline, so use the remembered text.
@@ -250,9 +250,9 @@ pub(crate) fn grading(
                     "note    these results keep their saved points; to apply the edits in the points file, add --grading {path}"
                 );
             }
-            (path.clone(), Grading::of_text(Path::new(path), Path::new(path), text.clone())?)
+            (path.clone(), Grading::from_text(Path::new(path), Path::new(path), text.clone())?)
         }
-        (None, None) => (absolute(&of_lab), Grading::of_project(&args.place.workspace)?),
+        (None, None) => (absolute(&lab_file), Grading::read_in_project(&args.place.workspace)?),
     };
     let mut hidden = args.hidden.as_deref().map(absolute);
     if hidden.is_none()

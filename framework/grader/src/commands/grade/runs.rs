@@ -74,7 +74,7 @@ pub(super) fn make_runs_with(
     progress.end();
     submissions.iter_mut().for_each(|submission| submission.report.finish(interrupted()));
     ended?;
-    draw_pictures(submissions, &batteries, plan.parallel_runs.of(Clock::Virtual), runner)?;
+    draw_pictures(submissions, &batteries, plan.parallel_runs.under(Clock::Virtual), runner)?;
     if !interrupted() {
         submissions.iter().for_each(Submission::pictures_drawn);
     }
@@ -93,7 +93,7 @@ fn run_under(
     let open = || submissions.iter().flat_map(|submission| &submission.open);
     let began = Instant::now();
     let virtual_runs = open().filter(|run| run.clock == Clock::Virtual);
-    let mut estimate = Estimate::of(virtual_runs.map(|run| run.test.as_str()));
+    let mut estimate = Estimate::new(virtual_runs.map(|run| run.test.as_str()));
     let mut real_time: Duration = open().map(|run| plan.real_time(run)).sum();
     let left_out = Mutex::new(BTreeSet::new());
     let mut undecided: BTreeSet<(usize, Run)> = BTreeSet::new();
@@ -102,7 +102,7 @@ fn run_under(
             || !left_out.lock().contains(&(task.submission, task.run.clone()))
     };
     run_all(
-        plan.parallel_runs.of(clock),
+        plan.parallel_runs.under(clock),
         tasks(submissions, clock),
         is_needed,
         |task| runner.make(batteries[task.submission].as_deref()?, &task.run, task.purpose),
@@ -134,7 +134,7 @@ fn run_under(
                     return true;
                 }
                 Purpose::Verdict | Purpose::Timing => {
-                    progress.tell(if submission.is_controlled { &name } else { "" }, &result);
+                    progress.add(if submission.is_controlled { &name } else { "" }, &result);
                     let planned_count = submission.planned.len();
                     let needless = submission.add(result, plan);
                     progress.add_planned((submission.planned.len() - planned_count) as u64);

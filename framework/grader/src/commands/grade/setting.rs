@@ -52,9 +52,9 @@ impl<'a> Setting<'a> {
         let head = Head {
             points: Some(digest([("points", plan.grading.text.as_bytes())])),
             settings: BTreeMap::from(settings.map(short)),
-            ..Head::new(all).of_share(shard)
+            ..Head::new(all).for_share(shard)
         };
-        let reference = Reference::of_project(&framework.root);
+        let reference = Reference::read(&framework.root);
         Ok(Setting {
             plan,
             sandbox,

@@ -26,7 +26,7 @@ pub(super) struct Contents(BTreeMap<PathBuf, Vec<u8>>);
 impl Contents {
     /// The recipe, the files that students get, and the Rust sources of all crates. Cargo builds
     /// nothing in a workspace that lacks a member.
-    pub(super) fn of_project(project: &Path) -> Result<Self, GradeError> {
+    pub(super) fn read(project: &Path) -> Result<Self, GradeError> {
         let mut paths = Vec::new();
         for place in layout::handed_out().chain([MANIFEST, "handout/workspace.toml"]) {
             paths.extend(paths_below(project, &project.join(place)));

@@ -32,7 +32,7 @@ pub(crate) fn gradescope(args: &GradescopeArgs) -> Result<u8, GradeError> {
     let points = grading.text.clone();
     let grading = grading.with_hidden(args.hidden.as_deref())?;
 
-    let mut contents = Contents::of_project(project)?;
+    let mut contents = Contents::read(project)?;
     contents.add_points(&points, &points_file, grading.hidden.as_deref())?;
     let named = if args.parts.is_empty() { contents.parts() } else { args.parts.clone() };
     let grading = selection::with_named_parts(grading, project, &named)?;

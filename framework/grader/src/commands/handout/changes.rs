@@ -41,7 +41,7 @@ impl<'a> Changes<'a> {
             new,
             folder,
             old_record: Record::read(folder),
-            record: Record::of_files(new)?,
+            record: Record::from_files(new)?,
             changed: Vec::new(),
             edited: Vec::new(),
             kept_pages: Vec::new(),

@@ -19,7 +19,7 @@ use crate::support::print::say;
 /// Puts each unfinished solution into the hand-out in `folder`, and runs the tests of its deadline that
 /// the hand-out has. Returns the number of runs that did not pass, or that have a note.
 pub(super) fn check(project: &Path, folder: &Path, target: &Path) -> Result<usize, GradeError> {
-    let grading = Grading::of_project(folder)?;
+    let grading = Grading::read_in_project(folder)?;
     let mut mistakes = 0;
     for solution in Unfinished::read_all(project)? {
         let names = |word: &str, test: &str| word == test || word == part_of(test);
@@ -45,8 +45,8 @@ pub(super) fn check(project: &Path, folder: &Path, target: &Path) -> Result<usiz
 /// Writes only the crates that differ from those in `folder`, so that cargo keeps the others.
 fn write_changed(sources: &Sources, folder: &Path) -> std::io::Result<()> {
     let old = sources_in(folder)?;
-    let of = |sources: &Sources, name: &str| sources.only(|krate| krate == name).files;
-    sources.only(|krate| of(sources, krate) != of(&old, krate)).write(folder)
+    let crate_files = |sources: &Sources, name: &str| sources.only(|krate| krate == name).files;
+    sources.only(|krate| crate_files(sources, krate) != crate_files(&old, krate)).write(folder)
 }
 
 fn sources(project: &Path, solution: &Unfinished) -> Result<Sources, GradeError> {

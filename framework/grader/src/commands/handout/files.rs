@@ -83,13 +83,13 @@ pub(super) fn write(project: &Path, folder: &Path, stage: &Stage) -> Result<usiz
         let is_of_student = student_crates::names().any(|krate| path.starts_with(krate));
         if path.ends_with(manifests::NAME)
             && !is_of_student
-            && path != Path::new(manifests::OF_BATTERY)
+            && path != Path::new(manifests::BATTERY)
         {
             manifests::remove_tests(&file)?;
         }
     }
     stage::write_points(folder, stage, &public)?;
-    let grading = Grading::of_project(folder)?;
+    let grading = Grading::read_in_project(folder)?;
     let crates = stage::limit_battery(folder, stage, &grading, &unused)?;
     let members = project.join(SKELETONS).join(MEMBERS);
     manifests::write_root(project, &members, folder, &crates)?;
@@ -107,7 +107,7 @@ pub(super) fn write(project: &Path, folder: &Path, stage: &Stage) -> Result<usiz
     if !stage.is_whole {
         stage::write_parts(folder, &stage.parts)?;
     }
-    Record::of_files(folder)?.write(folder)?;
+    Record::from_files(folder)?.write(folder)?;
     Ok(files_below(folder).map_err(GradeError::not_written(folder))?.len())
 }
 
@@ -147,7 +147,7 @@ fn keep_originals(folder: &Path) -> Result<(), GradeError> {
 }
 
 fn check_hidden_tests(project: &Path) -> Result<(), GradeError> {
-    let hidden = Grading::of_project(project)?.hidden.and_then(|it| it.canonicalize().ok());
+    let hidden = Grading::read_in_project(project)?.hidden.and_then(|it| it.canonicalize().ok());
     let Some(hidden) = hidden else { return Ok(()) };
     let copied = copied().into_iter().chain([SKELETONS.to_owned()]);
     let mut copied = copied.filter_map(|path| project.join(path).canonicalize().ok());

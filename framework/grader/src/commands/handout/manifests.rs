@@ -11,7 +11,7 @@ use crate::support::files::write_bytes;
 
 pub(super) const NAME: &str = "Cargo.toml";
 /// The package with the battery.
-pub(super) const OF_BATTERY: &str = "tests/Cargo.toml";
+pub(super) const BATTERY: &str = "tests/Cargo.toml";
 
 /// Writes the root manifest, with the members in the file `members`. A plain `cargo test` then runs the
 /// battery, and the unit tests of `crates`.
@@ -62,7 +62,7 @@ pub(super) fn limit_battery(
     crates: &[&str],
     has_lab_5: bool,
 ) -> Result<(), GradeError> {
-    edit(&folder.join(OF_BATTERY), |manifest| {
+    edit(&folder.join(BATTERY), |manifest| {
         switch_off_library_tests(manifest);
         if let Some(bound) = manifest.get_mut("dev-dependencies").and_then(Item::as_table_mut) {
             bound.retain(|name, _| !student_crates::has(name) || crates.contains(&name));

@@ -41,7 +41,7 @@ pub(crate) fn handout(args: &HandoutArgs) -> Result<u8, GradeError> {
             update_from(&project, folder, &parts, edits)?;
         }
         Some(folder) => {
-            let file_count = files::write(&project, folder, &Stage::of(parts))?;
+            let file_count = files::write(&project, folder, &Stage::new(parts))?;
             lock_file::resolve(&project, folder);
             remark!("handout {file_count} files in {}; start with its README.md", folder.display());
         }
@@ -60,7 +60,7 @@ pub(crate) fn handout(args: &HandoutArgs) -> Result<u8, GradeError> {
     files::write(
         &project,
         &copy,
-        &args.folder.as_deref().map_or(Stage::of(BTreeSet::new()), Stage::of_hand_out),
+        &args.folder.as_deref().map_or(Stage::new(BTreeSet::new()), Stage::read),
     )?;
     let target = place.join("target");
     share_with_hand_out(&project, &target)?;
@@ -99,7 +99,7 @@ fn update_from(
     }
     let new = tempfile::tempdir().map_err(GradeError::not_written(std::env::temp_dir()))?;
     if is_project(source) || !parts.is_empty() {
-        let mut stage = Stage::of_hand_out(folder);
+        let mut stage = Stage::read(folder);
         stage.parts.extend(parts.iter().cloned());
         files::write(source, new.path(), &stage)?;
     } else {

@@ -14,8 +14,8 @@ use crate::support::files::{paths_below, write_bytes};
 pub(super) const FILE: &str = "framework/handed-out.txt";
 
 /// Hand-outs of release 0.9.0 have no record, so this one serves for all of them.
-const OF_0_9_0: &str = include_str!("release-0.9.0.txt");
-/// The files that depend on the parts of a hand-out. For these, `OF_0_9_0` has a hash of each
+const RECORD_0_9_0: &str = include_str!("release-0.9.0.txt");
+/// The files that depend on the parts of a hand-out. For these, `RECORD_0_9_0` has a hash of each
 /// paragraph that any stage can have.
 const GENERATED: [&str; 6] = [
     "Cargo.toml",
@@ -31,13 +31,13 @@ const TABLE: &str = "| part |";
 #[derive(Default)]
 pub(super) struct Record {
     hashes: BTreeMap<PathBuf, BTreeSet<String>>,
-    /// Whether this is `OF_0_9_0`.
+    /// Whether this is `RECORD_0_9_0`.
     is_assumed: bool,
 }
 
 impl Record {
     /// A record of the files that are in `folder` now.
-    pub(super) fn of_files(folder: &Path) -> Result<Self, GradeError> {
+    pub(super) fn from_files(folder: &Path) -> Result<Self, GradeError> {
         let mut record = Record::default();
         for path in paths_below(folder, folder).into_iter().filter(|it| !is_bookkeeping(it)) {
             let bytes = fs::read(folder.join(&path)).map_err(GradeError::not_written(folder))?;
@@ -49,11 +49,11 @@ impl Record {
     /// The record of the hand-out in `folder`. It is empty for one that is older than release 0.9.0.
     pub(super) fn read(folder: &Path) -> Self {
         let own = fs::read_to_string(folder.join(FILE)).ok();
-        if own.is_none() && version::of_workspace(folder).as_deref() != Some("0.9.0") {
+        if own.is_none() && version::read(folder).as_deref() != Some("0.9.0") {
             return Record::default();
         }
         let mut record = Record { is_assumed: own.is_none(), ..Record::default() };
-        let lines = own.as_deref().unwrap_or(OF_0_9_0).lines();
+        let lines = own.as_deref().unwrap_or(RECORD_0_9_0).lines();
         for (hash, path) in lines.filter_map(|line| line.split_once(' ')) {
             // An update removes files by these paths, so none may lead out of the hand-out.
             if Path::new(path).components().all(|it| matches!(it, Component::Normal(_))) {

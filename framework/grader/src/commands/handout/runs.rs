@@ -60,7 +60,7 @@ pub(super) fn run_tests(
     let flags = tests.as_deref().map(without_needless_optimisation).unwrap_or_default();
     let flags = Vec::from_iter(flags.iter().map(String::as_str));
     let battery = build(folder, &flags, false, Some(target))?;
-    let mut grading = Grading::of_project(folder)?;
+    let mut grading = Grading::read_in_project(folder)?;
     // The skeletons fail under the virtual clock, and must be checked under the real one too.
     grading.file.real_only_if_virtual_passes = false;
     let plan = Plan {

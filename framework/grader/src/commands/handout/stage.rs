@@ -27,16 +27,16 @@ pub(super) struct Stage {
 
 impl Stage {
     /// Only these `parts`, or a whole hand-out if there are none.
-    pub(super) fn of(parts: BTreeSet<String>) -> Self {
+    pub(super) fn new(parts: BTreeSet<String>) -> Self {
         Stage { is_whole: parts.is_empty(), parts }
     }
 
-    pub(super) fn of_hand_out(folder: &Path) -> Self {
+    pub(super) fn read(folder: &Path) -> Self {
         let text = fs::read_to_string(folder.join(STAGE_FILE)).unwrap_or_default();
-        let mut stage = Stage::of(text.split_whitespace().map(str::to_owned).collect());
+        let mut stage = Stage::new(text.split_whitespace().map(str::to_owned).collect());
         // Ignore a damaged points file, because the update replaces it.
         if stage.is_whole
-            && let Ok(grading) = Grading::of_project(folder)
+            && let Ok(grading) = Grading::read_in_project(folder)
         {
             stage.parts = grading.optional_parts();
         }
@@ -46,7 +46,7 @@ impl Stage {
 
 /// The parts of the project's points file that are not hidden.
 pub(super) fn public_parts(project: &Path) -> Result<BTreeSet<String>, GradeError> {
-    let grading = Grading::of_project(project)?;
+    let grading = Grading::read_in_project(project)?;
     // A hidden part may have the name of an optional one, so only its tests tell them apart.
     let mut public = grading.optional_parts();
     public.extend(test_crates::main_tests().map(|test| part_of(test).to_owned()));
@@ -70,7 +70,7 @@ pub(super) fn write_points(
     stage: &Stage,
     public: &BTreeSet<String>,
 ) -> Result<(), GradeError> {
-    let grading = Grading::of_project(folder)?.with_optional(folder, &stage.parts)?;
+    let grading = Grading::read_in_project(folder)?.with_optional(folder, &stage.parts)?;
     let mut parts = public | &grading.optional_parts();
     parts.retain(|part| stage.is_whole || stage.parts.contains(part));
     let path = folder.join(points::FILE);
@@ -96,7 +96,7 @@ pub(super) fn limit_battery(
         Vec::from_iter(student_crates::names().filter(|it| !unused.contains(it)).filter(is_run));
     let has_lab_5 = !grading.optional_parts().is_empty();
     manifests::limit_battery(folder, &crates, has_lab_5)?;
-    write_bytes(binding::of_hand_out(&crates).as_bytes(), &folder.join(binding::FILE))?;
+    write_bytes(binding::for_hand_out(&crates).as_bytes(), &folder.join(binding::FILE))?;
     // Students can name an optional part only in a whole hand-out whose course has chosen none.
     if has_lab_5 || !stage.is_whole {
         remove_folder(&folder.join(optional::POINTS_FOLDER))?;

@@ -20,7 +20,7 @@ pub(super) fn crates(
     project: &Path,
     public: &BTreeSet<String>,
 ) -> Result<Vec<&'static str>, GradeError> {
-    let grading = Grading::of_project(project)?.with_hidden(None)?;
+    let grading = Grading::read_in_project(project)?.with_hidden(None)?;
     let is_used = |krate: &str| {
         grading.test_names().any(|test| {
             grading.needs(&test, krate)

@@ -65,7 +65,7 @@ pub(super) fn update(
         write_bytes(b"*\n", &all_kept.join(".gitignore"))?;
         remark!("kept    each replaced or removed file in `{}`", kept.display());
     }
-    tell_what_stays(source, new, folder, &changes);
+    print_what_stays(source, new, folder, &changes);
     Ok(())
 }
 
@@ -96,7 +96,7 @@ fn names(paths: &[PathBuf]) -> Vec<String> {
 }
 
 /// Names the files that still differ from those in `new`.
-fn tell_what_stays(source: &Path, new: &Path, folder: &Path, changes: &Changes<'_>) {
+fn print_what_stays(source: &Path, new: &Path, folder: &Path, changes: &Changes<'_>) {
     if !changes.kept_pages.is_empty() {
         remark!("keeps   your edits of {}", some_of(&names(&changes.kept_pages)));
     }

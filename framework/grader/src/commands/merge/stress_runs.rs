@@ -30,7 +30,7 @@ pub(super) fn merge_stress_runs(args: &MergeArgs) -> Result<u8, GradeError> {
     let Some((_, head)) = first else { return Ok(exit_code::NOTHING_SELECTED) };
     // Sort the tests as in the points file. Those that it does not name come first, by name.
     let mut tests: Vec<String> = all.test_names().map(str::to_owned).collect();
-    if let Ok(grading) = Grading::of_project(&args.place.workspace) {
+    if let Ok(grading) = Grading::read_in_project(&args.place.workspace) {
         let names: Vec<String> = grading.test_names().collect();
         tests.sort_by_key(|test| names.iter().position(|name| name == test));
     }
@@ -43,7 +43,7 @@ pub(super) fn merge_stress_runs(args: &MergeArgs) -> Result<u8, GradeError> {
 
 /// Writes each run once, and copies the files that were kept of it.
 fn write_stress_runs(results: &[PathBuf], out: &Path, head: Head) -> Result<(), GradeError> {
-    let mut log = Log::begin(out, head.of_share(None))?;
+    let mut log = Log::begin(out, head.for_share(None))?;
     let mut written = Tally::default();
     for from in results {
         let mut done = Ok(());

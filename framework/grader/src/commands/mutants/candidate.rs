@@ -19,7 +19,7 @@ pub(crate) struct Candidate<'a> {
     pub(crate) name: &'a str,
     /// The ID of the bug in the catalogue, such as `E5b`. `None` if the candidate has none, like a
     /// variant.
-    pub(crate) of: Option<&'a str>,
+    pub(crate) break_id: Option<&'a str>,
     /// The mutant's bug, or the design of the variant.
     pub(crate) what: &'a str,
     /// The rules that a message about this mutant may name.
@@ -91,25 +91,25 @@ impl MutantsArgs {
         folders: &'a [(String, Sources)],
     ) -> Result<Vec<Candidate<'a>>, GradeError> {
         let all = match generated {
-            Some(generated) => generated.iter().map(of_generated).collect(),
+            Some(generated) => generated.iter().map(from_generated).collect(),
             None if self.witnesses => {
-                witnesses.iter().map(|it| of_witness(it, catalogue)).collect::<Result<_, _>>()?
+                witnesses.iter().map(|it| from_witness(it, catalogue)).collect::<Result<_, _>>()?
             }
-            None if self.sources.is_some() => folders.iter().map(of_folder).collect(),
+            None if self.sources.is_some() => folders.iter().map(from_folder).collect(),
             None if self.variants => variants(catalogue),
             None => mutants(catalogue),
         };
         let means = |word: &str, candidate: &Candidate<'_>| {
             word == candidate.name
                 || candidate.name.starts_with(&format!("{word}."))
-                || candidate.of.is_some_and(|of| word == of || word == rule_of(of))
+                || candidate.break_id.is_some_and(|id| word == id || word == rule_of(id))
         };
         for word in &self.selection {
-            if let Some(of) = catalogue.breaks.iter().find(|of| of.id == *word)
-                && let Some(reason) = &of.reason
+            if let Some(bug) = catalogue.breaks.iter().find(|bug| bug.id == *word)
+                && let Some(reason) = &bug.reason
                 && !self.variants
             {
-                let id = of.id.clone();
+                let id = bug.id.clone();
                 let reason = reason.clone();
                 return Err(GradeError::NoMutant { id, reason });
             }
@@ -132,11 +132,11 @@ impl MutantsArgs {
 }
 
 fn mutants(catalogue: &Catalogue) -> Vec<Candidate<'_>> {
-    let candidates = catalogue.mutants().map(|(of, mutant)| Candidate {
+    let candidates = catalogue.mutants().map(|(bug, mutant)| Candidate {
         name: &mutant.name,
-        of: Some(&of.id),
-        what: &of.mistake,
-        rules: [of.rule()].into_iter().chain(mutant.beside.iter().map(String::as_str)).collect(),
+        break_id: Some(&bug.id),
+        what: &bug.mistake,
+        rules: [bug.rule()].into_iter().chain(mutant.beside.iter().map(String::as_str)).collect(),
         first: &mutant.tests,
         exempt: Vec::new(),
         may_have_minor_failures: false,
@@ -165,7 +165,7 @@ fn variants(catalogue: &Catalogue) -> Vec<Candidate<'_>> {
 
 /// The candidate for a generated mutant. It has no rules, and a panic counts as a catch, because
 /// its bug is not known.
-fn of_generated(mutant: &Generated) -> Candidate<'_> {
+fn from_generated(mutant: &Generated) -> Candidate<'_> {
     Candidate {
         name: &mutant.name,
         what: &mutant.what,
@@ -176,11 +176,11 @@ fn of_generated(mutant: &Generated) -> Candidate<'_> {
     }
 }
 
-fn of_folder((name, sources): &(String, Sources)) -> Candidate<'_> {
+fn from_folder((name, sources): &(String, Sources)) -> Candidate<'_> {
     Candidate { name, panics: true, sources: Some(sources), ..Candidate::default() }
 }
 
-fn of_witness<'a>(
+fn from_witness<'a>(
     witness: &'a Witness,
     catalogue: &'a Catalogue,
 ) -> Result<Candidate<'a>, GradeError> {

@@ -128,7 +128,7 @@ impl<'a> Hunt<'a> {
             for seed in (0..self.seed_count(test)).map(|number| first.wrapping_add(number)) {
                 let run = Run { test: test.clone(), clock: self.options.clock, seed };
                 let failure = failed().find(|it| it.run() == run).cloned();
-                runs.push(failure.unwrap_or_else(|| RunReport::of_verdict(&run, Verdict::Pass)));
+                runs.push(failure.unwrap_or_else(|| RunReport::from_verdict(&run, Verdict::Pass)));
             }
         }
         let score = scored(self.candidate.name, &runs, self.grading).score;
@@ -139,7 +139,7 @@ impl<'a> Hunt<'a> {
     /// gives the test's part, relative to the default.
     fn seed_count(&self, test: &str) -> u64 {
         let [own, usual] = [self.grading.runs_of(test), self.grading.file.runs]
-            .map(|runs| u64::from(runs.of(self.options.clock).get()));
+            .map(|runs| u64::from(runs.under(self.options.clock).get()));
         (self.seeds_per_round * own).div_ceil(usual)
     }
 }

@@ -46,7 +46,7 @@ pub(crate) struct Matrix {
 pub(crate) struct Row {
     name: String,
     #[serde(rename = "break")]
-    of: Option<String>,
+    break_id: Option<String>,
     what: String,
     /// The rules that a message may name.
     rules: Vec<String>,
@@ -103,7 +103,7 @@ impl Row {
         let seeds: BTreeSet<u64> = seen.iter().map(|one| one.seed).collect();
         let mut row = Row {
             name: candidate.name.to_owned(),
-            of: candidate.of.map(str::to_owned),
+            break_id: candidate.break_id.map(str::to_owned),
             what: candidate.what.to_owned(),
             rules: candidate.rules.iter().map(|rule| (*rule).to_owned()).collect(),
             panics: candidate.panics,

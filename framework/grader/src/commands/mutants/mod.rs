@@ -48,7 +48,8 @@ pub(crate) fn run(options: &MutantsArgs) -> Result<u8, GradeError> {
     for candidate in &candidates {
         candidate.changed_files(workspace)?;
     }
-    let mut grading = with_named_parts(Grading::of_project(workspace)?, workspace, &options.tests)?;
+    let mut grading =
+        with_named_parts(Grading::read_in_project(workspace)?, workspace, &options.tests)?;
     if candidates.iter().any(|it| it.base != BaseSolution::Plain) {
         grading = grading.with_optional(workspace, &optional::parts(|_| true))?;
     }
@@ -81,7 +82,7 @@ pub(crate) fn run(options: &MutantsArgs) -> Result<u8, GradeError> {
         copies,
         runner: &runner,
     };
-    let width = options.jobs.map_or(default_parallel_runs().of_virtual, usize::from);
+    let width = options.jobs.map_or(default_parallel_runs().virtual_clock, usize::from);
     if options.witnesses {
         return witnesses::check(&bench, &candidates, width);
     }
@@ -94,15 +95,15 @@ pub(crate) fn run(options: &MutantsArgs) -> Result<u8, GradeError> {
         // Ctrl-C also makes a build fail. Ignore that error, so that the matrix so far is printed.
         (row.is_ok() || !interrupted()).then_some(row)
     };
-    let mut trouble = None;
+    let mut first_error = None;
     in_parallel(width, candidates.iter(), measure, |row| {
         match row {
             Ok(row) => matrix.add(row),
-            Err(error) => trouble = Some(error),
+            Err(error) => first_error = Some(error),
         }
-        trouble.is_none()
+        first_error.is_none()
     })?;
-    trouble.map_or(Ok(()), Err)?;
+    first_error.map_or(Ok(()), Err)?;
     matrix.finish(interrupted());
     if let Some(path) = &options.json {
         files::write_json(&matrix, path)?;

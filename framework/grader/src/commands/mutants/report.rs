@@ -26,8 +26,8 @@ pub(super) fn write(
     let data = json!({
         "points": report.score.points,
         "points_max": report.score.json_max(),
-        "causes": Vec::from_iter(report.causes().iter().map(of_cause)),
-        "failures": Vec::from_iter(failed.map(of_run)),
+        "causes": Vec::from_iter(report.causes().iter().map(cause_json)),
+        "failures": Vec::from_iter(failed.map(run_json)),
     });
     fs::create_dir_all(folder).map_err(GradeError::not_written(folder))?;
     files::write_json(&data, &folder.join(format!("{name}.json")))
@@ -41,7 +41,7 @@ pub(super) fn scored(name: &str, runs: &[RunReport], grading: &Grading) -> Repor
     report
 }
 
-fn of_cause(cause: &Cause<'_>) -> Value {
+fn cause_json(cause: &Cause<'_>) -> Value {
     let name = |cost: &Cost<'_>| cost.first.test.clone();
     let has_other_cause = |cost: &&Cost<'_>| {
         cost.run_count < cost.test.runs.iter().filter(|run| run.verdict.is_failure()).count()
@@ -55,6 +55,6 @@ fn of_cause(cause: &Cause<'_>) -> Value {
     })
 }
 
-fn of_run(run: &RunReport) -> Value {
+fn run_json(run: &RunReport) -> Value {
     json!({ "seed": run.seed, "text": run.text, "failure": run.failure(), "variables": run.variables })
 }

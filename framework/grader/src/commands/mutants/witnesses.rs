@@ -28,7 +28,7 @@ pub(super) fn check(
     width: usize,
 ) -> Result<u8, GradeError> {
     let mut shown_count = 0;
-    let mut trouble = None;
+    let mut first_error = None;
     let repeat = |mutant: &Candidate<'_>| {
         let lines = repeat(bench, mutant.witness?, mutant);
         (!interrupted()).then_some(lines)
@@ -39,11 +39,11 @@ pub(super) fn check(
                 lines.iter().for_each(|line| say!("{}", line.text));
                 shown_count += usize::from(lines.iter().all(|line| line.is_shown));
             }
-            Err(error) => trouble = Some(error),
+            Err(error) => first_error = Some(error),
         }
-        trouble.is_none()
+        first_error.is_none()
     })?;
-    trouble.map_or(Ok(()), Err)?;
+    first_error.map_or(Ok(()), Err)?;
     if interrupted() {
         return Ok(exit_code::INTERRUPTED);
     }

@@ -32,9 +32,9 @@ impl Known {
     pub(super) fn upload(&self, at: usize) -> Upload {
         let report = &self.graded[at];
         let name = || report.submission.clone();
-        let of_name =
+        let from_name =
             || Upload { sender: name(), person: name(), file: name(), ..Upload::default() };
-        report.upload().cloned().unwrap_or_else(of_name)
+        report.upload().cloned().unwrap_or_else(from_name)
     }
 
     /// How many of these files have results.
@@ -46,10 +46,10 @@ impl Known {
 
     /// For each graded report, the index of its upload in `sent`, if it is there.
     pub(super) fn uploads_in(&self, sent: &[Sent]) -> Vec<Option<usize>> {
-        let lines: Vec<Identity> = self.graded.iter().map(of_line).collect();
+        let lines: Vec<Identity> = self.graded.iter().map(line_identity).collect();
         // Releases that stored only a name appended a number if two files had the same name.
         let mut former_names = FreeNames::except([]);
-        let of_upload = |Sent { upload, items, .. }: &Sent| {
+        let upload_identity = |Sent { upload, items, .. }: &Sent| {
             let mut keys = vec![
                 Key::new(Proof::Name, place(upload)),
                 Key::new(Proof::Sender, upload.key()),
@@ -58,27 +58,27 @@ impl Known {
             keys.extend(items.iter().map(|it| Key::new(Proof::File, it.path.to_string_lossy())));
             keys.into_iter().collect()
         };
-        let uploads: Vec<Identity> = sent.iter().map(of_upload).collect();
+        let uploads: Vec<Identity> = sent.iter().map(upload_identity).collect();
         identify(&lines, &uploads).iter().map(Match::sure).collect()
     }
 }
 
-fn of_line(report: &Report) -> Identity {
+fn line_identity(report: &Report) -> Identity {
     let Some(upload) = report.upload() else {
         return [Key::new(Proof::Results, &report.submission)].into_iter().collect();
     };
     let is_gone = !Path::new(&upload.path).exists();
     // The members of a group have one upload.
-    let mut keys = vec![Key::new(Proof::File, &upload.path).of_group(&upload.path)];
+    let mut keys = vec![Key::new(Proof::File, &upload.path).in_group(&upload.path)];
     if !has_common_name(upload) {
-        keys.push(Key::new(Proof::Sender, upload.key()).of_group(upload.key()));
+        keys.push(Key::new(Proof::Sender, upload.key()).in_group(upload.key()));
     } else if is_gone {
-        keys.push(Key::new(Proof::Sender, upload.key()).of_group(&upload.path));
+        keys.push(Key::new(Proof::Sender, upload.key()).in_group(&upload.path));
     }
     if is_gone {
         // The file may have been replaced by one with another extension: `ann.tar.gz` for
         // `ann.zip`.
-        keys.push(Key::new(Proof::Name, place(upload)).of_group(&upload.path));
+        keys.push(Key::new(Proof::Name, place(upload)).in_group(&upload.path));
     }
     keys.into_iter().collect()
 }

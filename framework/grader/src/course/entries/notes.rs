@@ -11,7 +11,7 @@ use crate::students::lms::Lms;
 use crate::students::roster::{Candidate, Roster};
 use crate::support::print::{remark, some_of};
 
-pub(super) fn tell(entries: &[Entry], roster: Option<&Roster>, is_one: bool) {
+pub(super) fn print(entries: &[Entry], roster: Option<&Roster>, is_one: bool) {
     let those = |is_one_of_them: &dyn Fn(&Entry) -> bool| {
         let found = entries.iter().filter(|entry| is_one_of_them(entry));
         let names: Vec<&str> = found.map(|entry| entry.name.as_str()).collect();
@@ -88,8 +88,8 @@ pub(super) fn no_match(
         }
     }
     facts.extend(advice(sent.iter().map(|sent| &sent.upload)).into_iter().map(str::to_owned));
-    let of_download = sent.iter().map(|sent| sent.upload.lms).find(|lms| *lms != Lms::None);
-    let remedy = match of_download {
+    let download_lms = sent.iter().map(|sent| sent.upload.lms).find(|lms| *lms != Lms::None);
+    let remedy = match download_lms {
         Some(lms) if lms != roster.lms => format!(
             "name {}'s export with --roster (docs/submissions.md says which one)",
             lms.platform().name()

@@ -113,7 +113,7 @@ impl Course {
         };
         let others: Vec<Entry> = entries.extract_if(.., |entry| !is_wanted(entry)).collect();
         dates::check(&mut entries, &graded, &decisions, request.results, &mut todos)?;
-        notes::tell(&entries, roster.as_ref(), named.is_some());
+        notes::print(&entries, roster.as_ref(), named.is_some());
         let with_new_days = notes::with_new_days(&others, &graded);
         if let Some(roster) = &roster {
             let earlier = BTreeMap::from_iter(
@@ -185,7 +185,7 @@ fn uploads_among(
     };
     match sent.iter_mut().find(|sent| sent.items.iter().any(|item| item.path == named)) {
         Some(own) => own.choose(named),
-        None => sent.push(Sent::of_file(intake::Item::at(named.to_owned()))),
+        None => sent.push(Sent::from_file(intake::Item::at(named.to_owned()))),
     }
     sent
 }
@@ -266,8 +266,8 @@ impl<'a> Uploads<'a> {
         let ids_of_persons: Vec<_> = persons.iter().map(|it| it.member?.id.as_ref()).collect();
         let ids_of_lines: Vec<_> = graded.iter().map(Report::id).collect();
         let place = |line: usize| upload_key(&self.known.upload(line));
-        let of_person = |at: usize| Some(place(self.results[persons[at].found.sure()?]?));
-        let seekers = identities(&ids_of_persons, &ids_of_lines, of_person);
+        let place_of_person = |at: usize| Some(place(self.results[persons[at].found.sure()?]?));
+        let seekers = identities(&ids_of_persons, &ids_of_lines, place_of_person);
         let lines = identities(&ids_of_lines, &ids_of_persons, |at| Some(place(at)));
         identify(&seekers, &lines).iter().map(Match::sure).collect()
     }
@@ -279,8 +279,8 @@ impl<'a> Uploads<'a> {
         lines.iter().flatten().for_each(|at| is_taken[*at] = true);
         let by_name: BTreeMap<&str, usize> =
             graded.iter().enumerate().map(|(at, it)| (it.submission.as_str(), at)).collect();
-        let of_members = persons.iter().filter(|person| person.member.is_some());
-        let claimed = of_members.filter_map(|person| self.results[person.found.sure()?]);
+        let in_roster = persons.iter().filter(|person| person.member.is_some());
+        let claimed = in_roster.filter_map(|person| self.results[person.found.sure()?]);
         let claimed: BTreeSet<String> =
             claimed.map(|at| upload_key(&self.known.upload(at))).collect();
         let mut entries = Vec::new();
@@ -296,10 +296,9 @@ impl<'a> Uploads<'a> {
             let mut replaces = Vec::new();
             if let Some(candidate) = person.found.sure() {
                 let files = self.candidates[candidate].files.iter();
-                let of_files =
-                    files.filter_map(|it| by_name.get(&*former_folder_name(it)).copied());
-                let of_files = of_files.filter(|at| graded[*at].upload().is_none());
-                for at in of_files.chain(self.results[candidate]) {
+                let by_file = files.filter_map(|it| by_name.get(&*former_folder_name(it)).copied());
+                let by_file = by_file.filter(|at| graded[*at].upload().is_none());
+                for at in by_file.chain(self.results[candidate]) {
                     if graded[at].id().is_none() && !std::mem::replace(&mut is_taken[at], true) {
                         replaces.push(graded[at].submission.clone());
                     }
@@ -369,10 +368,14 @@ impl<'a> Uploads<'a> {
             (0..entries.len()).filter(|at| entries[*at].name.is_empty()).collect();
         order.sort_by_key(|at| persons[*at].found.sure().unwrap_or(usize::MAX));
         for at in order {
-            let of_upload = persons[at].found.sure().map(|at| self.candidates[at].upload.label());
-            let of_roster = persons[at].member.map(|member| member.label.clone());
-            let wanted =
-                if is_own_table { of_upload.or(of_roster) } else { of_roster.or(of_upload) };
+            let upload_label =
+                persons[at].found.sure().map(|at| self.candidates[at].upload.label());
+            let roster_label = persons[at].member.map(|member| member.label.clone());
+            let wanted = if is_own_table {
+                upload_label.or(roster_label)
+            } else {
+                roster_label.or(upload_label)
+            };
             entries[at].name = free.take(&wanted.unwrap_or_default());
         }
     }

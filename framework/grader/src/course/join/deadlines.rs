@@ -94,7 +94,7 @@ impl Term {
                 name: name_of(&folder),
                 former_name: None,
                 tests: copy.tests.clone(),
-                shares: Shares::of_one(copy),
+                shares: Shares::from_one(copy),
             });
         }
         Ok((!all.is_empty()).then_some(Term { deadlines: all }))
@@ -153,7 +153,7 @@ impl Term {
             let all =
                 student.into_iter().zip(&blanks).map(|(it, blank)| it.unwrap_or(blank.clone()));
 
-            reports.push(Report::of_term(name, all.collect()));
+            reports.push(Report::from_deadlines(name, all.collect()));
         }
         if !unknown.is_empty() {
             let names = some_of(&unknown);

@@ -108,7 +108,7 @@ impl Place {
             name,
             former_name,
             tests: sources[0].tests.clone(),
-            shares: Shares::of(&sources)?,
+            shares: Shares::join(&sources)?,
         })
     }
 }

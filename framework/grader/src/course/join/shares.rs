@@ -35,7 +35,9 @@ pub(crate) struct Shares {
 
 impl Shares {
     /// Takes the results of a single folder, for which there is nothing to compare.
-    pub(crate) fn of_one(Source { folder, lines, decisions, lineage, roster, .. }: Source) -> Self {
+    pub(crate) fn from_one(
+        Source { folder, lines, decisions, lineage, roster, .. }: Source,
+    ) -> Self {
         Shares {
             settings: folder.join(SETTINGS),
             scale: folder.join(SCALE),
@@ -48,7 +50,7 @@ impl Shares {
         }
     }
 
-    pub(crate) fn of(sources: &[Source]) -> Result<Self, GradeError> {
+    pub(crate) fn join(sources: &[Source]) -> Result<Self, GradeError> {
         let mut differences = Differences::default();
         let mut chosen: Vec<Candidate<'_>> =
             by_student(sources)?.iter().filter_map(|all| differences.line(all)).collect();
@@ -73,7 +75,7 @@ impl Shares {
                     .any(|it| it.role == Role::Named && it.lineage.is_related(&source.lineage))
         };
         let counting: Vec<&Source> = sources.iter().filter(counts).collect();
-        let of_roster = differences.roster(&counting);
+        let with_roster = differences.roster(&counting);
         let mut decisions = differences.decisions(sources);
         let notes = differences.end()?;
         check_settings(sources, &chosen)?;
@@ -86,7 +88,7 @@ impl Shares {
             .last()
             .map(|it| it.folder.join(SETTINGS))
             .unwrap_or_default();
-        let roster = of_roster.and_then(|source| source.roster.clone());
+        let roster = with_roster.and_then(|source| source.roster.clone());
         let roster_path = roster.as_ref().map(|roster| roster.path.clone()).unwrap_or_default();
         lineage.advance(&reports, &decisions, |name| {
             if name == ROSTER { &roster_path } else { &settings }.clone()
@@ -114,7 +116,7 @@ impl Shares {
     }
 
     /// Prints the differences between the folders.
-    pub(crate) fn tell(&self) {
+    pub(crate) fn print_notes(&self) {
         self.notes.iter().for_each(|note| remark!("note    {note}"));
     }
 

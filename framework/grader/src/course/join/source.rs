@@ -67,7 +67,7 @@ impl Source {
         reports: Vec<Report>,
         decisions: Decisions,
     ) -> Result<Self, GradeError> {
-        let lineage = Lineage::of(folder, &reports, &decisions)?;
+        let lineage = Lineage::new(folder, &reports, &decisions)?;
         let parts = reports
             .iter()
             .filter(|report| !report.status.is_absent())

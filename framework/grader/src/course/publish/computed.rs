@@ -61,7 +61,7 @@ impl Draft<'_> {
             return None;
         }
         let mut offers: Vec<String> =
-            books.all_offers().flat_map(|it| it.of(key, id)).cloned().collect();
+            books.all_offers().flat_map(|it| it.points(key, id)).cloned().collect();
         if cell.grade == "0" && !offers.contains(&cell.grade) {
             let mut own = self.before.iter().filter(|it| it.id() == report.id()).chain([report]);
             // A late student may have been graded with an export from before the due date.
@@ -95,7 +95,7 @@ impl Draft<'_> {
     /// one of these later offers is the likely source.
     fn offers_since_last_cell(&self, key: &str, id: &str, cell: &ExportedCell) -> &[String] {
         let books = &self.books;
-        let offers = self.books.offers.of(key, id);
+        let offers = self.books.offers.points(key, id);
         if let Some(last) = books.earlier_exports.cell(key, id)
             && last.grade != cell.grade
             && !books.offers.was_missing(key, id)
@@ -129,7 +129,7 @@ impl Draft<'_> {
         // between.
         let has_come_back = self.books.all_offers().any(|offers| {
             offers
-                .of(key, id)
+                .points(key, id)
                 .iter()
                 .skip_while(|offer| **offer != ours)
                 .any(|offer| *offer != ours)
@@ -181,7 +181,7 @@ impl Draft<'_> {
 
     /// Warns about students to whom the platform has not assigned this work, unless a decision
     /// excuses or drops them.
-    pub(super) fn tell_not_assigned(
+    pub(super) fn warn_of_not_assigned(
         &mut self,
         ids: &BTreeSet<&String>,
         target: Target<'_>,

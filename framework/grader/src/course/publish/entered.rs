@@ -59,7 +59,7 @@ impl Draft<'_> {
             self.closing.note("decisions.csv has the adopted grades; delete a row to take it back");
         }
         self.withhold(roster, target, unsure);
-        self.tell_not_assigned(&not_assigned, target, reports);
+        self.warn_of_not_assigned(&not_assigned, target, reports);
         GradeError::if_conflicts(
             "the learning platform and a decision disagree",
             &conflicts,

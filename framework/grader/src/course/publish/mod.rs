@@ -84,7 +84,7 @@ pub(crate) struct Published {
 
 impl Published {
     /// Prints what the command has changed, and what is left to do. This must be its last output.
-    pub(crate) fn tell(self) {
+    pub(crate) fn print(self) {
         self.remarks.iter().chain(&self.closing.lines).for_each(|line| remark!("{line}"));
         print::err(self.closing.ending());
     }
@@ -166,7 +166,7 @@ pub(crate) fn publish(
         }
     }
     // A new folder gets no list of changes, because its table shows everything.
-    if !before.is_empty() || outcome.reasons.of_all.is_some() {
+    if !before.is_empty() || outcome.reasons.for_all.is_some() {
         remarks.extend(changed.iter().map(|change| format!("changed {change}")));
         let command = installed::command();
         let folder = folder.display();

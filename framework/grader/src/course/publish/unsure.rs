@@ -36,7 +36,7 @@ impl Draft<'_> {
         }
         let exports = [&self.books.earlier_exports, &self.books.other_exports];
         let is_first_cell = exports.iter().all(|it| it.cell(key, id).is_none());
-        let is_offered = offers().any(|it| !it.of(key, id).is_empty());
+        let is_offered = offers().any(|it| !it.points(key, id).is_empty());
         let was_missing = offers().any(|it| it.was_missing(key, id));
         let arithmetic = target.arithmetic();
         match self.computed(target, report, id, cell) {

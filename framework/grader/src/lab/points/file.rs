@@ -57,16 +57,16 @@ pub(crate) struct File {
 #[serde(deny_unknown_fields)]
 pub(crate) struct PerClock<T> {
     #[serde(rename = "virtual")]
-    pub(crate) of_virtual: T,
+    pub(crate) virtual_clock: T,
     #[serde(rename = "real")]
-    pub(crate) of_real: T,
+    pub(crate) real_clock: T,
 }
 
 impl<T> PerClock<T> {
-    pub(crate) fn of(self, clock: Clock) -> T {
+    pub(crate) fn under(self, clock: Clock) -> T {
         match clock {
-            Clock::Virtual => self.of_virtual,
-            Clock::Real => self.of_real,
+            Clock::Virtual => self.virtual_clock,
+            Clock::Real => self.real_clock,
         }
     }
 }
@@ -83,7 +83,7 @@ pub(crate) struct RunLimits {
 }
 
 impl RunLimits {
-    pub(crate) fn of(&self, clock: Clock) -> Limits {
+    pub(crate) fn under(&self, clock: Clock) -> Limits {
         // Most tasks are threads. Under the real clock, each waiting call has its own thread. Under
         // the virtual clock, a single thread runs all of them.
         let (wall_s, cpu_s, tasks) = match clock {
@@ -191,7 +191,7 @@ impl From<TestEntry> for Test {
 pub(crate) const FILE: &str = "tests/grading.toml";
 
 impl Grading {
-    pub(crate) fn of_project(workspace: &Path) -> Result<Self, GradeError> {
+    pub(crate) fn read_in_project(workspace: &Path) -> Result<Self, GradeError> {
         Grading::read(&workspace.join(FILE), Path::new(FILE))
     }
 
@@ -202,11 +202,11 @@ impl Grading {
             facts: Indented(source.to_string()),
             remedy: "put the file in its place, or name another with --grading FILE".to_owned(),
         })?;
-        Grading::of_text(path, shown, text)
+        Grading::from_text(path, shown, text)
     }
 
     /// Parses and checks `text`, which is the current or an earlier content of the file at `path`.
-    pub(crate) fn of_text(path: &Path, shown: &Path, text: String) -> Result<Self, GradeError> {
+    pub(crate) fn from_text(path: &Path, shown: &Path, text: String) -> Result<Self, GradeError> {
         let mut grading = Grading::parse(shown, text, Vec::new())?;
         let folder = path.parent().unwrap_or(Path::new(""));
         grading.hidden = grading.file.hidden.as_ref().map(|hidden| folder.join(hidden));
@@ -264,11 +264,11 @@ impl Grading {
 
     fn check_weights(&self) -> Result<(), GradeError> {
         let weights = self.file.weights.get_ref();
-        let sum = u64::from(weights.of_virtual) + u64::from(weights.of_real);
+        let sum = u64::from(weights.virtual_clock) + u64::from(weights.real_clock);
         if sum == 100 {
             return Ok(());
         }
-        let fact = format!("virtual {} and real {}", weights.of_virtual, weights.of_real);
+        let fact = format!("virtual {} and real {}", weights.virtual_clock, weights.real_clock);
         let what = format!("clock weights must add up to 100, not {sum}");
         Err(self.wrong(what, self.file.weights.span().start, &fact))
     }

@@ -12,9 +12,9 @@ const RUNS_MAX: u32 = 10_000;
 #[serde(deny_unknown_fields)]
 pub(crate) struct RunCounts {
     #[serde(rename = "virtual", deserialize_with = "count")]
-    of_virtual: NonZeroU32,
+    virtual_clock: NonZeroU32,
     #[serde(rename = "real", deserialize_with = "count")]
-    of_real: NonZeroU32,
+    real_clock: NonZeroU32,
     /// All runs under the virtual clock of a test that passes some of its first runs and fails
     /// others.
     #[serde(default = "one", deserialize_with = "count")]
@@ -22,10 +22,10 @@ pub(crate) struct RunCounts {
 }
 
 impl RunCounts {
-    pub(crate) fn of(self, clock: Clock) -> NonZeroU32 {
+    pub(crate) fn under(self, clock: Clock) -> NonZeroU32 {
         match clock {
-            Clock::Virtual => self.of_virtual,
-            Clock::Real => self.of_real,
+            Clock::Virtual => self.virtual_clock,
+            Clock::Real => self.real_clock,
         }
     }
 }

@@ -114,7 +114,7 @@ fn row(table: &Table, row: &roster::Row) -> Result<Row, String> {
     let decision = Decision {
         grade: cells.ruling()?,
         attempt: file.map(str::to_owned),
-        days_late: days.and_then(|days| Lateness::of_days(days)?.days()),
+        days_late: days.and_then(|days| Lateness::from_days(days)?.days()),
         is_dropped: cells.is_ticked("dropped")?,
         reason: cells.text("reason").to_owned(),
         comment: cells.text("comment").to_owned(),

@@ -33,7 +33,7 @@ pub(crate) struct Revision {
 
 impl Revision {
     /// The record of the command that this process runs.
-    pub(super) fn of_this_command(number: u32, changes: Vec<String>) -> Self {
+    pub(super) fn for_this_command(number: u32, changes: Vec<String>) -> Self {
         let words = std::env::args_os().skip(1).map(|word| quoted(&word.to_string_lossy()));
         let now = DateTime::<Utc>::from(SystemTime::now());
         Revision {

@@ -60,7 +60,7 @@ impl Lineage {
     }
 
     /// The lineage of a folder that has this content now.
-    pub(crate) fn of(
+    pub(crate) fn new(
         folder: &Path,
         reports: &[Report],
         decisions: &Decisions,

@@ -56,12 +56,12 @@ impl Offers {
     }
 
     /// The values that an import may have left in the cell. The latest is last.
-    pub(crate) fn of(&self, column: &str, id: &str) -> &[String] {
+    pub(crate) fn points(&self, column: &str, id: &str) -> &[String] {
         self.get(column, id).map_or(&[], |offer| &offer.points)
     }
 
     pub(crate) fn has(&self, column: &str, id: &str, points: &str) -> bool {
-        self.of(column, id).iter().any(|it| it == points)
+        self.points(column, id).iter().any(|it| it == points)
     }
 
     pub(crate) fn was_missing(&self, column: &str, id: &str) -> bool {

@@ -183,7 +183,7 @@ impl Transaction {
             return Ok(None);
         }
         let number = history::numbers(&self.folder).last().map_or(1, |last| last + 1);
-        let mut record = Revision::of_this_command(number, changes);
+        let mut record = Revision::for_this_command(number, changes);
         let mut leaving = Vec::new();
         let mut arriving = Vec::new();
         // The tables are plain files, so they sort first. They are moved out first and moved in

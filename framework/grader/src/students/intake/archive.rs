@@ -34,12 +34,12 @@ pub(super) fn walk(mut file: &File, contents: &mut Contents) -> Result<(), Refus
     if start.is_empty() {
         return Err(Refusal::Empty);
     }
-    if let Some(Format::Zip) = Format::of(&start) {
+    if let Some(Format::Zip) = Format::detect(&start) {
         return walk_zip(file, contents);
     }
     let mut from: Box<dyn Read + '_> = Box::new(BufReader::new(file));
     for _ in 0..=GZIP_LAYERS_MAX {
-        match Format::of(&start) {
+        match Format::detect(&start) {
             Some(Format::Gzip) => from = Box::new(MultiGzDecoder::new(from)),
             Some(Format::Tar) => return walk_tar(from, contents),
             Some(Format::Foreign(format)) => return Err(Refusal::Foreign { format }),

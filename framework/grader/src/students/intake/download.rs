@@ -88,23 +88,23 @@ pub(crate) fn by_sender(items: Vec<Item>, class: Option<&Class>) -> (Vec<Sent>, 
                 senders.entry((label.lms, label.sender.clone())).or_default().push((item, label));
             }
             None if item.is_document(is_on_lms) => passed_over.push(shown(&item.name)),
-            None => all.push(Sent::of_file(item)),
+            None => all.push(Sent::from_file(item)),
         }
     }
-    all.extend(senders.into_values().map(Sent::of_sender));
+    all.extend(senders.into_values().map(Sent::from_sender));
     (all, passed_over)
 }
 
 impl Sent {
     /// A submission that only has the name of its file or folder.
-    pub(crate) fn of_file(item: Item) -> Self {
+    pub(crate) fn from_file(item: Item) -> Self {
         let sender = composed(&item.name);
         let person = folder_name(&item.name);
         let label = Label { sender, person, ..Label::default() };
         Sent::new(vec![(item.clone(), label.clone())], vec![vec![(item, label)]])
     }
 
-    fn of_sender(files: Vec<(Item, Label)>) -> Self {
+    fn from_sender(files: Vec<(Item, Label)>) -> Self {
         let mut attempts = BTreeMap::<&str, Attempt>::new();
         for (item, label) in &files {
             if !label.is_form && !item.is_document(true) {

@@ -13,7 +13,7 @@ pub(super) const ATTACHMENTS: [&str; 10] =
 /// The endings of documents that are zip archives.
 pub(super) const OFFICE_FILES: [&str; 3] = ["xlsx", "docx", "odt"];
 
-/// The number of bytes that `Format::of` needs: the size of a tar header.
+/// The number of bytes that `Format::detect` needs: the size of a tar header.
 pub(super) const START_BYTES: u64 = 512;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -28,7 +28,7 @@ pub(super) enum Format {
 
 impl Format {
     /// `None` if these are not the first bytes of an archive.
-    pub(super) fn of(start: &[u8]) -> Option<Self> {
+    pub(super) fn detect(start: &[u8]) -> Option<Self> {
         let known: [(Matcher, Format); 10] = [
             // A tar archive begins with a name, which may look like magic bytes. So it comes first.
             (is_tar, Format::Tar),
@@ -70,7 +70,7 @@ pub(super) fn first_bytes(from: &mut (impl Read + ?Sized)) -> io::Result<Vec<u8>
 /// documents cannot.
 pub(super) fn may_be_packed(name: &str, start: &[u8]) -> bool {
     let ending = ending(name);
-    if Format::of(start).is_some() {
+    if Format::detect(start).is_some() {
         return !OFFICE_FILES.contains(&&*ending);
     }
     start.contains(&0) && !DOCUMENTS.contains(&&*ending) && !ATTACHMENTS.contains(&&*ending)
@@ -90,13 +90,13 @@ mod tests {
         header.set_path("PKumar/raft/src/lib.rs").expect("a name");
         header.set_size(0);
         header.set_cksum();
-        assert_eq!(Format::of(header.as_bytes()), Some(Format::Tar));
-        assert_eq!(Format::of(b"PK\x03\x04 and so on"), Some(Format::Zip));
-        assert_eq!(Format::of(b"Rar!\x1a\x07\x01"), Some(Format::Foreign("a rar archive")));
+        assert_eq!(Format::detect(header.as_bytes()), Some(Format::Tar));
+        assert_eq!(Format::detect(b"PK\x03\x04 and so on"), Some(Format::Zip));
+        assert_eq!(Format::detect(b"Rar!\x1a\x07\x01"), Some(Format::Foreign("a rar archive")));
         header.as_mut_bytes()[0] = b'x';
-        assert_eq!(Format::of(header.as_bytes()), None, "a wrong checksum");
+        assert_eq!(Format::detect(header.as_bytes()), None, "a wrong checksum");
         for other in [&b"%PDF-1.7"[..], b"", b"mod raft;", &[0; 512], &[b' '; 512]] {
-            assert_eq!(Format::of(other), None, "{other:?}");
+            assert_eq!(Format::detect(other), None, "{other:?}");
         }
     }
 }

@@ -90,7 +90,7 @@ impl Item {
     }
 
     pub(super) fn label(&self, class: &Class) -> Option<Label> {
-        Label::of(&self.name, self.is_folder, class)
+        Label::parse(&self.name, self.is_folder, class)
     }
 
     /// Whether this item is a document, or a folder of documents, and so cannot contain code.
@@ -115,7 +115,7 @@ impl Item {
     fn is_archive(&self) -> bool {
         let mut start = Vec::new();
         let read = self.with_file(|from| Ok(from.take(START_BYTES).read_to_end(&mut start)?));
-        read.is_ok() && Format::of(&start).is_some()
+        read.is_ok() && Format::detect(&start).is_some()
     }
 
     fn with_file<T>(

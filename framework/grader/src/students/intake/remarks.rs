@@ -33,23 +33,23 @@ pub(super) fn remarks(
 fn short(names: &[String], root: &str) -> String {
     let names: Vec<_> = names.iter().map(|name| name.strip_prefix(root).unwrap_or(name)).collect();
     let folder = |name| str::split_inclusive(name, '/').next().unwrap_or_default();
-    let mut told = Vec::new();
+    let mut listed = Vec::new();
     let mut told_count = 0;
     for files in names.chunk_by(|one, next| folder(*one) == folder(*next)) {
-        if SHOWN_MAX <= told.len() {
+        if SHOWN_MAX <= listed.len() {
             break;
         }
         told_count += files.len();
         match files.len() {
-            ..=FILES_SHOWN_MAX => told.extend(files.iter().copied().map(shown)),
-            count => told.push(format!("{} ({count} files)", shown(folder(files[0])))),
+            ..=FILES_SHOWN_MAX => listed.extend(files.iter().copied().map(shown)),
+            count => listed.push(format!("{} ({count} files)", shown(folder(files[0])))),
         }
     }
     let rest = match names.len() - told_count {
         0 => String::new(),
         count => format!(" and {count} more"),
     };
-    told.join(", ") + &rest
+    listed.join(", ") + &rest
 }
 
 #[cfg(test)]

@@ -54,13 +54,13 @@ impl Search {
     fn join(&mut self, archives: Vec<Archive>, level: usize) -> Result<Sources, Refusal> {
         let mut all = Sources::default();
         let mut origins = BTreeMap::<&str, String>::new();
-        let mut trouble = None;
+        let mut first_error = None;
         for archive in archives {
             let name = archive.name.clone();
             match self.open(archive, level) {
                 Ok(sources) => {
                     for krate in student_crates::names().filter(|it| sources.has_crate(it)) {
-                        let files = |of: &Sources| of.only(|it| it == krate).files;
+                        let files = |sources: &Sources| sources.only(|it| it == krate).files;
                         if let Some(first) = origins.insert(krate, name.clone())
                             && files(&all) != files(&sources)
                         {
@@ -78,12 +78,12 @@ impl Search {
                 Err(refusal) if refusal.hides_the_content() => {
                     all.remarks.push(format!("`{}` is passed over: {refusal}", shown(&name)));
                     all.unread = all.unread.or(Some(name));
-                    trouble = trouble.or(Some(refusal));
+                    first_error = first_error.or(Some(refusal));
                 }
                 Err(refusal) => return Err(refusal),
             }
         }
-        match trouble {
+        match first_error {
             Some(refusal) if !all.has_crate(BASE) && !all.has_crate(STANDALONE) => Err(refusal),
             _ if all.files.is_empty() => Err(Refusal::NoSources),
             _ => Ok(all),

@@ -136,17 +136,19 @@ fn archives_by_the_tools_of_honest_students_are_taken() {
             }
             for (name, script) in scripts {
                 let place = make(name, script, project.path());
-                let (found, told) = match take(&place.path().join("made").join(name)) {
+                let (found, remarks_text) = match take(&place.path().join("made").join(name)) {
                     Ok(sources) if is_complete(&sources) => ("taken", sources.remarks.join("\n  ")),
                     Ok(sources) => ("taken in part", format!("{:?}", sources.files.keys())),
                     Err(refusal) => (status(&refusal), refusal.to_string()),
                 };
-                println!("{found}: {name}\n  {told}");
+                println!("{found}: {name}\n  {remarks_text}");
                 *counts.entry(found).or_default() += 1;
                 let says = archives.says.get(name).map_or("", String::as_str);
                 let is_explained = expected == "taken" || !says.is_empty();
-                if found != expected || !told.contains(says) || !is_explained {
-                    wrong.push(format!("{name} is {found}: {told}\n  expected: {expected} {says}"));
+                if found != expected || !remarks_text.contains(says) || !is_explained {
+                    wrong.push(format!(
+                        "{name} is {found}: {remarks_text}\n  expected: {expected} {says}"
+                    ));
                 }
             }
         }

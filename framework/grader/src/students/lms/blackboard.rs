@@ -29,8 +29,10 @@ impl LearningPlatform for Blackboard {
         let (_, [front, time, file]) = NAME.captures(name)?.extract();
         // The title and the user name may both have underscores. The export has the title.
         let mut splits = front.match_indices('_').map(|(at, _)| (&front[..at], &front[at + 1..]));
-        let of_title = splits.clone().filter(|(title, _)| class.titles.contains(&letters(title)));
-        let listed = of_title.max_by_key(|(_, user)| class.senders.contains_key(&folded(user)));
+        let with_known_title =
+            splits.clone().filter(|(title, _)| class.titles.contains(&letters(title)));
+        let listed =
+            with_known_title.max_by_key(|(_, user)| class.senders.contains_key(&folded(user)));
         let (_, sender) = listed.or(splits.next())?;
         Some(Label {
             lms: Lms::Blackboard,
@@ -147,7 +149,7 @@ impl LearningPlatform for Blackboard {
     }
 
     fn keys_of_member(&self, member: &Member) -> Vec<Key> {
-        let team = |group: &String| Key::new(Proof::Team, folded(group)).of_group(folded(group));
+        let team = |group: &String| Key::new(Proof::Team, folded(group)).in_group(folded(group));
         member
             .groups
             .iter()

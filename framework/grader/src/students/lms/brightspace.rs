@@ -133,7 +133,7 @@ impl LearningPlatform for Brightspace {
 
     /// Matches by group and name, because no export has the sender's number from the file names.
     fn keys_of_member(&self, member: &Member) -> Vec<Key> {
-        let team = |group: &String| Key::new(Proof::Team, folded(group)).of_group(folded(group));
+        let team = |group: &String| Key::new(Proof::Team, folded(group)).in_group(folded(group));
         let mut keys: Vec<Key> = member.groups.iter().map(team).collect();
         keys.extend(member.names.iter().map(|name| Key::new(Proof::Name, plain_name(name))));
         keys

@@ -118,7 +118,7 @@ impl LearningPlatform for Gradescope {
 
     /// The members of a group have the same submission.
     fn keys_of_member(&self, member: &Member) -> Vec<Key> {
-        vec![Key::new(Proof::Sender, &member.sender).of_group(&member.sender)]
+        vec![Key::new(Proof::Sender, &member.sender).in_group(&member.sender)]
     }
 
     fn keys_of_upload(&self, upload: &Upload, _: &Class) -> Vec<Key> {
@@ -130,5 +130,5 @@ impl LearningPlatform for Gradescope {
 fn lateness_in(time: &str) -> Option<Lateness> {
     let numbers: Vec<f64> = time.split(':').map(decimal).collect::<Option<_>>()?;
     let [hours, minutes, seconds] = numbers[..] else { return None };
-    Some(Lateness::of_seconds((hours * 60.0 + minutes) * 60.0 + seconds))
+    Some(Lateness::from_seconds((hours * 60.0 + minutes) * 60.0 + seconds))
 }

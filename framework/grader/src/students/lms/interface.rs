@@ -74,7 +74,7 @@ pub(crate) struct Label {
 }
 
 impl Label {
-    pub(crate) fn of(name: &str, is_folder: bool, class: &Class) -> Option<Self> {
+    pub(crate) fn parse(name: &str, is_folder: bool, class: &Class) -> Option<Self> {
         Lms::ALL.iter().find_map(|lms| lms.platform().read_name(name, is_folder, class))
     }
 }
@@ -212,11 +212,11 @@ pub(crate) enum Lateness {
 
 impl Lateness {
     /// A part of a day counts as a whole day.
-    pub(crate) fn of_days(days: f64) -> Option<Self> {
+    pub(crate) fn from_days(days: f64) -> Option<Self> {
         days.is_finite().then(|| Lateness::Days(days.max(0.0).ceil() as u32))
     }
 
-    pub(super) fn of_seconds(seconds: f64) -> Self {
+    pub(super) fn from_seconds(seconds: f64) -> Self {
         if 0.0 < seconds { Lateness::Seconds(seconds.round() as u64) } else { Lateness::Days(0) }
     }
 

@@ -171,7 +171,7 @@ impl LearningPlatform for Moodle {
         let name = if member.name.is_empty() { word } else { &member.name };
         keys.push(Key::new(Proof::Sender, numbered(name)));
         for group in &member.groups {
-            keys.push(Key::new(Proof::Team, as_in_file_name(group)).of_group(group));
+            keys.push(Key::new(Proof::Team, as_in_file_name(group)).in_group(group));
             // Older versions give each member a copy: `Team 1-Ada Quill_7001`.
             keys.push(Key::new(Proof::Sender, numbered(&format!("{group}{name}"))));
         }
@@ -322,7 +322,7 @@ fn lateness_in(status: &str) -> Lateness {
     numbers
         .map(days)
         .sum::<Option<f64>>()
-        .map_or(Lateness::Unreadable, |days| Lateness::of_seconds(lower_bound(days * 86_400.0)))
+        .map_or(Lateness::Unreadable, |days| Lateness::from_seconds(lower_bound(days * 86_400.0)))
 }
 
 /// Adds a second to a duration of a day or more. Moodle's `format_time` writes only two units, so

@@ -3,7 +3,7 @@
 use super::{Class, Label, Lms};
 
 fn read(name: &str, is_folder: bool) -> Option<Label> {
-    Label::of(name, is_folder, &Class::default())
+    Label::parse(name, is_folder, &Class::default())
 }
 
 #[test]
@@ -47,7 +47,7 @@ fn the_roster_decides_between_the_readings_of_a_name() {
         ("Lab_2A_berg_attempt_2026-11-02-21-10-05_a.zip", "berg"),
         ("Lab_2A_van_berg_attempt_2026-11-02-21-10-05_a.zip", "van_berg"),
     ] {
-        assert_eq!(Label::of(name, false, &class).expect(name).sender, sender, "{name}");
+        assert_eq!(Label::parse(name, false, &class).expect(name).sender, sender, "{name}");
     }
 }
 

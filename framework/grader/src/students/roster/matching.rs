@@ -25,9 +25,10 @@ impl Roster {
     /// The upload of each member.
     pub(crate) fn matches(&self, candidates: &[Candidate]) -> Vec<Match> {
         let class = self.class();
-        let members: Vec<Identity> = self.members.iter().map(|it| self.of_member(it)).collect();
+        let members: Vec<Identity> =
+            self.members.iter().map(|it| self.member_identity(it)).collect();
         let uploads: Vec<Identity> =
-            candidates.iter().map(|it| self.of_upload(it, &class)).collect();
+            candidates.iter().map(|it| self.upload_identity(it, &class)).collect();
         let mut matches = identify(&members, &uploads);
         share_in_teams(&self.members, &mut matches);
         matches
@@ -46,16 +47,16 @@ impl Roster {
         }
     }
 
-    fn of_member(&self, member: &Member) -> Identity {
+    fn member_identity(&self, member: &Member) -> Identity {
         let file = &member.file;
-        let of_file = [
+        let file_keys = [
             Key::new(Proof::File, file),
             Key::new(Proof::FileInAnyCase, folded(file)),
             Key::new(Proof::NumberedResults, file),
             Key::new(Proof::Stem, folded(stem(file))),
         ];
         // Rows that name a file with the same text are a group.
-        let mut keys: Vec<Key> = of_file.map(|key| key.of_group(file)).into();
+        let mut keys: Vec<Key> = file_keys.map(|key| key.in_group(file)).into();
         keys.extend(self.lms.platform().keys_of_member(member));
         for id in &member.ids {
             if self.lms != Lms::None {
@@ -71,7 +72,7 @@ impl Roster {
         keys.into_iter().collect()
     }
 
-    fn of_upload(&self, candidate: &Candidate, class: &Class) -> Identity {
+    fn upload_identity(&self, candidate: &Candidate, class: &Class) -> Identity {
         let Candidate { upload, files, name, is_named } = candidate;
         let mut keys = Vec::new();
         for file in files {

@@ -62,7 +62,7 @@ fn member(table: &Table, lms: Lms, layout: &Layout, at: usize) -> Result<Member,
     let lateness = match row.cell(table.column(&[DAYS_LATE])) {
         "" => lateness,
         days => decimal(days)
-            .and_then(Lateness::of_days)
+            .and_then(Lateness::from_days)
             .ok_or_else(|| format!("`{}` is not a number of days", shown(days)))?,
     };
     let ids: Vec<String> = layout.ids.iter().map(|at| plain_id(row.cell(Some(*at)))).collect();

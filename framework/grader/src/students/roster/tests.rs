@@ -107,8 +107,8 @@ fn the_number_of_a_moodle_group_is_not_taken_for_a_participant() {
                   Participant 8,Bo,Team 2,,15\nParticipant 9,Cyd,Team 2,,15\n";
     let expected = [Match::None, Match::Sure(0), Match::Sure(0)];
     assert_eq!(matches(roster, Lms::Moodle, &[("7", "Team 2")]), expected);
-    let of_other_assignment = [Match::None, Match::Suggested(vec![0]), Match::None];
-    assert_eq!(matches(roster, Lms::Moodle, &[("7", "Bo")]), of_other_assignment);
+    let other_assignment = [Match::None, Match::Suggested(vec![0]), Match::None];
+    assert_eq!(matches(roster, Lms::Moodle, &[("7", "Bo")]), other_assignment);
 }
 
 #[test]

@@ -58,7 +58,7 @@ impl Book {
         Grade::Points(hundredths)
     }
 
-    pub(super) fn of_term(first: Book, second: Book) -> Self {
+    pub(super) fn from_deadlines(first: Book, second: Book) -> Self {
         let total = |student| match (first.grade(student), second.grade(student)) {
             (Grade::Dropped, _) | (_, Grade::Dropped) => Grade::Dropped,
             (Grade::Points(one), Grade::Points(other)) => Grade::Points(one + other),

@@ -153,14 +153,14 @@ impl Game {
         }
     }
 
-    fn tell(&mut self, text: &str, output: GraderOutput) -> GraderOutput {
+    fn add_to_story(&mut self, text: &str, output: GraderOutput) -> GraderOutput {
         self.story.push_str(&format!("\n$ {text}\n{}", output.err));
         output
     }
 
     fn grade(&mut self, deadline: usize, student: Option<usize>) {
         let (text, book) = self.grading(deadline, student);
-        let output = self.tell(&text, self.class.grade(&text));
+        let output = self.add_to_story(&text, self.class.grade(&text));
         assert!(output.code <= 1, "{}", self.story);
         self.expect(deadline, Some(book), &output.err);
     }
@@ -172,7 +172,7 @@ impl Game {
 
     fn expect_stop(&mut self, folder: &str, text: &str) {
         let files = self.class.files(folder);
-        let output = self.tell(text, self.class.run(text));
+        let output = self.add_to_story(text, self.class.run(text));
         assert!(output.code == 3 && self.class.files(folder) == files, "{}", self.story);
     }
 
@@ -187,7 +187,7 @@ impl Game {
         let last = format!("as command {};", self.command_count(deadline));
         done.sort_by_key(|(_, output)| output.err.contains(&last));
         for ((student, text), output) in done {
-            let output = self.tell(&text, output);
+            let output = self.add_to_story(&text, output);
             let mut book = self.book(deadline).expect("results");
             self.score(&mut book, deadline, student);
             self.expect(deadline, Some(book), &output.err);
@@ -220,7 +220,7 @@ impl Game {
 
     fn undo(&mut self, folder: usize) {
         let text = format!("undo {}", FOLDERS[folder]);
-        let output = self.tell(&text, self.class.run(&text));
+        let output = self.add_to_story(&text, self.class.run(&text));
         let earlier = self.histories[folder].iter().rev().nth(1).copied().flatten();
         assert_eq!(
             output.code,
@@ -237,8 +237,8 @@ impl Game {
         };
 
         let text = "merge 2A 2B --out term";
-        let output = self.tell(text, self.class.run(text));
-        self.expect(TERM, Some(Book::of_term(first, second)), &output.err);
+        let output = self.add_to_story(text, self.class.run(text));
+        self.expect(TERM, Some(Book::from_deadlines(first, second)), &output.err);
     }
 
     fn step(&mut self) {

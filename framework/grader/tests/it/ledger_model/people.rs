@@ -34,7 +34,8 @@ impl Game {
             .map(|row| row.join(","));
         let table =
             format!("{}\n{}", Decision::HEADINGS.join(","), Vec::from_iter(rows).join("\n"));
-        self.tell(&format!("decide {folder}\n{table}"), self.class.decide(folder, &table)).err
+        self.add_to_story(&format!("decide {folder}\n{table}"), self.class.decide(folder, &table))
+            .err
     }
 
     pub(super) fn decide(&mut self, deadline: usize, student: usize) {
@@ -74,7 +75,7 @@ impl Game {
         for at in (0..4).filter(|at| !texts[*at].is_empty()) {
             book.exported[at] = cells[at];
         }
-        let output = self.tell(&text, self.class.run(&text));
+        let output = self.add_to_story(&text, self.class.run(&text));
         self.expect(deadline, Some(book), &output.err);
     }
 
@@ -86,7 +87,7 @@ impl Game {
         self.class.copy(part, "copy");
         self.decide(deadline, student);
         let text = format!("{} --out copy", self.send(deadline, other));
-        self.tell(&text, self.class.run(&text));
+        self.add_to_story(&text, self.class.run(&text));
         self.edit_table("copy", &mut theirs, other);
 
         let mut book = self.book(deadline).expect("results");
@@ -96,7 +97,7 @@ impl Game {
         }
         book.decisions[other] = theirs.decisions[other];
         self.score(&mut book, deadline, other);
-        let output = self.tell(&text, self.class.run(&text));
+        let output = self.add_to_story(&text, self.class.run(&text));
         self.expect(deadline, Some(book), &output.err);
     }
 

@@ -55,7 +55,7 @@ pub(crate) struct Submission {
     /// runs are then also done as controls.
     pub(crate) is_controlled: bool,
     /// The first error in writing files.
-    pub(crate) trouble: Option<GradeError>,
+    pub(crate) first_error: Option<GradeError>,
     /// The results folder and its log. `None` if the grader cannot write into the working tree.
     results: Option<Results>,
     /// The folder for the pages of its failures; `None` if no page is needed.
@@ -72,12 +72,12 @@ impl Submission {
     /// Creates a submission that has a report, but no results folder. If it has a `battery`, its
     /// grading time starts now.
     pub(crate) fn new(name: &str, battery: Option<PathBuf>, plan: &Plan, sandbox: Sandbox) -> Self {
-        let mut submission = Submission::of_sources(name, None, plan, sandbox);
+        let mut submission = Submission::from_sources(name, None, plan, sandbox);
         submission.report.began = battery.as_ref().map(|_| Instant::now());
         Submission { battery, ..submission }
     }
 
-    fn of_sources(name: &str, sources: Option<Sources>, plan: &Plan, sandbox: Sandbox) -> Self {
+    fn from_sources(name: &str, sources: Option<Sources>, plan: &Plan, sandbox: Sandbox) -> Self {
         let seed_keys = plan.seed_keys(name, sources.as_ref());
         let open = plan.runs_of(&seed_keys);
         let mut report = Report::new(&plan.grading, &open, name, sandbox, &plan.seeds);
@@ -113,7 +113,7 @@ impl Submission {
     ) -> Result<(Self, Workplace), GradeError> {
         let Setting { plan, sandbox, ledger, .. } = *setting;
         let Taken { sources, status, message, remarks, similarity } = setting.take(entry);
-        let mut submission = Submission::of_sources(&entry.name, sources, plan, sandbox);
+        let mut submission = Submission::from_sources(&entry.name, sources, plan, sandbox);
         let Submission { report, open, sources, .. } = &mut submission;
         report.status = status;
         report.message = message;
@@ -271,7 +271,7 @@ impl Submission {
     fn write_build_errors(&mut self, text: &str) {
         if let Some(results) = &self.results {
             let written = files::write_text(text, &results.folder.join("build.txt"));
-            self.note(written);
+            self.keep_first_error(written);
         }
     }
 
@@ -302,7 +302,7 @@ impl Submission {
         if let Some(results) = &mut self.results {
             results.head.report = Some(self.report.without_runs());
             let written = results.log.head(results.head.clone());
-            self.note(written);
+            self.keep_first_error(written);
         }
     }
 
@@ -324,7 +324,7 @@ impl Submission {
 
     fn log(&mut self, write: impl FnOnce(&mut Results) -> Result<(), GradeError>) {
         let written = self.results.as_mut().map_or(Ok(()), write);
-        self.note(written);
+        self.keep_first_error(written);
     }
 
     /// Plans more runs of `test` when its results become mixed. Returns whether there are any.
@@ -366,13 +366,13 @@ impl Submission {
         self.report.finish(interrupted());
         if let Some(results) = &self.results {
             let written = files::write_submission(&self.report, &results.folder);
-            self.note(written);
+            self.keep_first_error(written);
         }
     }
 
-    fn note(&mut self, done: Result<(), GradeError>) {
-        if self.trouble.is_none() {
-            self.trouble = done.err();
+    fn keep_first_error(&mut self, done: Result<(), GradeError>) {
+        if self.first_error.is_none() {
+            self.first_error = done.err();
         }
     }
 }

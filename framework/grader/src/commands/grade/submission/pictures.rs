@@ -28,7 +28,9 @@ const TRACE: View = View {
 
 impl Submission {
     pub(super) fn expect_pictures(&mut self) {
-        self.note(self.pictures_due().map_or(Ok(()), |file| files::write_text("", &file)));
+        self.keep_first_error(
+            self.pictures_due().map_or(Ok(()), |file| files::write_text("", &file)),
+        );
     }
 
     pub(crate) fn pictures_drawn(&self) {
@@ -56,7 +58,7 @@ impl Submission {
                 picture.add_sources(|file| sources?.files.get(file).cloned());
                 let written = files::write_page(&picture, &path);
                 if written.is_err() {
-                    return self.note(written);
+                    return self.keep_first_error(written);
                 }
                 picture
             }
