@@ -103,7 +103,7 @@ fn act(asked: Ordered) {
             let picture = asked.order().picture.then_some(picture);
             complete(asked, Finding { event_hash: Some(0xbad), notes, picture, ..finding });
         }
-        "bends_p1_and_fails_from_seed_6" if 6 <= asked.order().seed => complete(asked, failure()),
+        "bends_p1_and_fails_from_seed_6" if asked.order().seed >= 6 => complete(asked, failure()),
         "bends_p1" | "bends_p1_too" | "bends_p1_and_fails_from_seed_6" => {
             complete(asked, minor_failure("P1"))
         }

@@ -57,7 +57,7 @@ function box(entry, className, state) {
  */
 function crossedOut({ entry, later_count }) {
   const element = box(entry, "overwritten", "overwritten");
-  if (0 < later_count) element.append(make("small", "", `and ${later_count} more`));
+  if (later_count > 0) element.append(make("small", "", `and ${later_count} more`));
   return element;
 }
 

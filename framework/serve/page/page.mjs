@@ -79,7 +79,7 @@ function show(server, number, servers) {
   card.classList.toggle("down", role === "down");
   card.classList.toggle("candidate", role === "candidate");
   card.classList.toggle("cut-off", server.is_cut_off);
-  card.classList.toggle("split", 0 < server.apart.length);
+  card.classList.toggle("split", server.apart.length > 0);
   write(card, ".side", server.apart.length === 0 ? "" : `side of ${sideOf(server, servers).join(", ")}`);
   write(card, ".role", server.is_cut_off ? `${role}, cut off` : role);
   write(card, ".term", `term ${server.status?.term ?? "?"}`);

@@ -58,7 +58,7 @@ impl Members {
     }
 
     pub(crate) fn has_met_others(&self) -> bool {
-        1 < self.known.iter().filter(|folders| !folders.is_empty()).count()
+        self.known.iter().filter(|folders| !folders.is_empty()).count() > 1
     }
 
     /// Whether the two belong to different clusters: both have met others, and they disagree about

@@ -104,7 +104,7 @@ pub(crate) fn start_a_tree(depth: u32) {
 
 /// A process in that tree: it starts others, and never ends.
 pub(crate) fn grow(depth: u32) -> ! {
-    if 0 < depth {
+    if depth > 0 {
         start_a_tree(depth);
     }
     loop {

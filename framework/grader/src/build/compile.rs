@@ -78,7 +78,7 @@ pub(crate) fn run(mut cargo: Command, what: &str) -> Result<(PathBuf, CargoRepor
     let mut built = CargoReport::default();
     for line in child.stdout.take().into_iter().flat_map(|out| BufReader::new(out).lines()) {
         built.add_line(&line.map_err(no_toolchain)?);
-        if !shows_progress && PROGRESS_EVERY < last_progress.elapsed() {
+        if !shows_progress && last_progress.elapsed() > PROGRESS_EVERY {
             last_progress = Instant::now();
             remark!(
                 "        {} crates compiled, {} s",
@@ -88,7 +88,7 @@ pub(crate) fn run(mut cargo: Command, what: &str) -> Result<(PathBuf, CargoRepor
         }
     }
     let status = child.wait().map_err(no_toolchain)?;
-    if !shows_progress && REPORTED_TIME_MIN < began.elapsed() {
+    if !shows_progress && began.elapsed() > REPORTED_TIME_MIN {
         remark!("        it took {} s", began.elapsed().as_secs());
     }
     let mut text = String::new();
@@ -200,7 +200,7 @@ impl Diagnosis {
         let rendered: String = built.errors.iter().map(|error| error.rendered.as_str()).collect();
         let full = if rendered.is_empty() { output.join("\n") } else { rendered };
         let mut full = clean(&full);
-        if FULL_BYTES_MAX < full.len() {
+        if full.len() > FULL_BYTES_MAX {
             let end = (0..FULL_BYTES_MAX).rev().find(|at| full.is_char_boundary(*at)).unwrap_or(0);
             full.truncate(end);
             full.push_str("\n(cut here; the rest is similar)\n");

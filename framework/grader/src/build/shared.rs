@@ -156,7 +156,7 @@ mod tests {
         };
         let before = contents();
         let is_kept_object = |(bytes, file): &(Vec<u8>, PathBuf)| {
-            LINKED_BYTES_MIN < bytes.len() as u64 && file.to_string_lossy().contains(".rcgu.")
+            bytes.len() as u64 > LINKED_BYTES_MIN && file.to_string_lossy().contains(".rcgu.")
         };
         assert!(before.iter().any(is_kept_object), "the compiler keeps a large object");
 

@@ -58,7 +58,7 @@ pub(crate) fn stress(args: &StressArgs) -> Result<u8, GradeError> {
         results.log.folder.display()
     );
     let known = results.tally.clone();
-    if 0 < known.decided_count() {
+    if known.decided_count() > 0 {
         remark!("resumed {} runs are already done", thousands(known.decided_count()));
     }
 
@@ -148,8 +148,8 @@ fn is_long(args: &StressArgs, run_count: Option<u64>) -> bool {
     if args.clock == Clock::Real || args.until_fail || args.max_failures.is_some() {
         return false;
     }
-    run_count.is_none_or(|count| LONG_RUN_COUNT <= count)
-        && args.duration.is_none_or(|duration| LONG_DURATION <= duration)
+    run_count.is_none_or(|count| count >= LONG_RUN_COUNT)
+        && args.duration.is_none_or(|duration| duration >= LONG_DURATION)
 }
 
 /// Continues the log in `folder`, whose head is `known`.
@@ -179,7 +179,7 @@ fn resume(folder: &Path, known: Head, head: &mut Head) -> Result<Log, GradeError
 }
 
 pub(crate) fn worst_code(tally: &Tally) -> u8 {
-    let there_are = Verdict::ALL.into_iter().filter(|verdict| 0 < tally.count(*verdict));
+    let there_are = Verdict::ALL.into_iter().filter(|verdict| tally.count(*verdict) > 0);
     exit_code::worst(there_are.map(exit_code::from_verdict)).unwrap_or(exit_code::NOTHING_SELECTED)
 }
 

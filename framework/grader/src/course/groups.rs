@@ -41,7 +41,7 @@ pub(crate) fn choose(
 ) -> Result<(Vec<Group>, Option<Shard>), GradeError> {
     let mut groups = by_upload(entries);
     // Ignore the shard variables of job arrays and CI if the job names a single submission.
-    let has_several = 1 < groups.iter().filter(|group| group.is_sent()).count();
+    let has_several = groups.iter().filter(|group| group.is_sent()).count() > 1;
     let variable = |name: &str| if has_several { std::env::var(name).ok() } else { None };
     let (shard, source) = shard::find(share, share_count, variable)?;
     if let Some(source) = source {

@@ -131,7 +131,7 @@ fn merge_into(ledger: &mut Transaction, request: &Request<'_>) -> Result<Publish
     let edits = std::mem::take(&mut named.edits);
     let before = publish::lines(ledger)?;
     let was_term = !folders_in(&ledger.path(DEADLINES)).is_empty();
-    let is_term = was_term || 1 < named.deadlines.len();
+    let is_term = was_term || named.deadlines.len() > 1;
     let own = if was_term || before.is_empty() {
         None
     } else {
@@ -202,7 +202,7 @@ fn merge_term(
     }
     terms.push(decisions_in(ledger.folder(), Role::Out)?);
     let mut decisions = merge_decisions(&terms)?;
-    if 1 < terms.len() {
+    if terms.len() > 1 {
         ledger.write(LINEAGE, &joined_lineage(&terms).bytes())?;
     }
 

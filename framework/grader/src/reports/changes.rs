@@ -66,7 +66,7 @@ fn identity(report: &Report) -> Identity {
 }
 
 fn grade(report: Option<&Report>) -> String {
-    let so_far = report.filter(|it| 0.0 < it.final_points() && !it.decision.is_dropped);
+    let so_far = report.filter(|it| it.final_points() > 0.0 && !it.decision.is_dropped);
     let so_far = so_far.map(|it| format!("{} (not final)", number(it.final_points())));
     report.and_then(Report::grade).or(so_far).unwrap_or("none".to_owned())
 }

@@ -113,7 +113,7 @@ fn late_penalty_text(report: &Report) -> Option<String> {
     if report.points_of_term.is_some_and(|left| left + 1e-9 < report.score.points) {
         return Some(format!("Late submissions leave {points} points"));
     }
-    let late = report.late.filter(|late| 0 < late.percent_off)?;
+    let late = report.late.filter(|late| late.percent_off > 0)?;
     Some(format!("{late}, which leaves {points} points"))
 }
 

@@ -55,7 +55,7 @@ impl Progress {
         let clock = run.clock;
         let seed = run.seed;
         let verdict = run.verdict.name();
-        if 1 < run.attempts {
+        if run.attempts > 1 {
             let gap = if submission.is_empty() { "" } else { "  " };
             let again = format!("{test}  {clock}  seed {seed} again: {verdict}");
             return self.line(&format!("{submission}{gap}{again}"));

@@ -33,10 +33,10 @@ pub(crate) fn text(
         let _ = writeln!(text, "{}  {count} {runs} {verdict}", number + 1);
         text.push_str(&group_text(signature, group, battery));
     }
-    if GROUPS_MAX < groups.len() {
+    if groups.len() > GROUPS_MAX {
         let _ = writeln!(text, "and {} other kinds\n", groups.len() - GROUPS_MAX);
     }
-    let is_shown = |verdict: &Verdict| *verdict == Verdict::Pass || 0 < tally.count(*verdict);
+    let is_shown = |verdict: &Verdict| *verdict == Verdict::Pass || tally.count(*verdict) > 0;
     let counts = Verdict::ALL.into_iter().filter(is_shown);
     let counts: Vec<String> = counts
         .map(|verdict| format!("{} {}", thousands(tally.count(verdict)), verdict.name()))
@@ -75,10 +75,10 @@ fn rates(tally: &Tally, tests: &[String]) -> String {
     let tests: Vec<&str> = tests.iter().map(String::as_str).collect();
     tests.iter().for_each(|test| row(test, &[test]));
     let parts: Vec<&[&str]> = tests.chunk_by(|one, next| part_of(one) == part_of(next)).collect();
-    for part in parts.iter().filter(|part| 1 < part.len()) {
+    for part in parts.iter().filter(|part| part.len() > 1) {
         row(&format!("any of {}", part_of(part[0])), part);
     }
-    if 1 < parts.len() {
+    if parts.len() > 1 {
         row("any of all", &tests);
     }
     print::table(&rows, 1)

@@ -16,7 +16,7 @@ pub(crate) fn upper_bound(failed: u64, runs: u64) -> f64 {
         if middle <= low || high <= middle {
             break; // there is no number between them
         }
-        if SELDOM < at_most(failed, runs, middle) {
+        if at_most(failed, runs, middle) > SELDOM {
             low = middle;
         } else {
             high = middle;
@@ -37,7 +37,7 @@ fn at_most(failed: u64, runs: u64, rate: f64) -> f64 {
     let mut sum = 0.0;
     for count in 0..=failed {
         sum += term.exp();
-        if SELDOM < sum {
+        if sum > SELDOM {
             break;
         }
         term += ((runs - count) as f64 / (count + 1) as f64).ln() + odds;

@@ -163,14 +163,14 @@ fn part_blocks(part: &PartReport) -> Vec<Block> {
     for test in part.tests.iter().filter(|test| !test.has_passed() && !test.is_missing) {
         let mut points =
             format!("{} of {}", number(test.score.points), number(test.score.points_max));
-        if 0.0 < test.score.points_undecided {
+        if test.score.points_undecided > 0.0 {
             let _ = write!(points, ", {} undecided", number(test.score.points_undecided));
         }
         let virtual_runs = tally(test.virtual_clock);
         let real_runs = tally(test.real_clock);
         rows.push(vec![test.test.clone(), points, virtual_runs, real_runs]);
     }
-    if 1 < rows.len() {
+    if rows.len() > 1 {
         blocks.push(Block::Table(rows));
     }
     let passed = part.tests.iter().filter(|test| test.has_passed()).count();

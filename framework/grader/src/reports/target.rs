@@ -36,7 +36,7 @@ impl Target<'_> {
     /// because an excused deadline lowers the maximum.
     fn factor(self, report: &Report) -> f64 {
         match self.scale {
-            Some(theirs) if 0.0 < report.score.points_max => theirs / report.score.points_max,
+            Some(theirs) if report.score.points_max > 0.0 => theirs / report.score.points_max,
             _ => 1.0,
         }
     }
@@ -74,7 +74,7 @@ impl Target<'_> {
             return Some(Ruling::Excused);
         }
         decimal(grade)
-            .filter(|points| 0.0 <= *points && self.column.shows_score)
+            .filter(|points| *points >= 0.0 && self.column.shows_score)
             .map(Ruling::Points)
     }
 }

@@ -163,7 +163,7 @@ fn total(report: &Report) -> String {
     let counts: Vec<String> = Verdict::ALL
         .into_iter()
         .map(|verdict| (verdict, report.runs().filter(|run| run.verdict == verdict).count()))
-        .filter(|(verdict, count)| 0 < *count || *verdict == Verdict::Pass)
+        .filter(|(verdict, count)| *count > 0 || *verdict == Verdict::Pass)
         .map(|(verdict, count)| format!("{count} {}", verdict.name()))
         .collect();
     let run_count = report.runs().count();

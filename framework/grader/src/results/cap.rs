@@ -34,7 +34,7 @@ pub(super) fn apply(tests: &mut [&mut TestReport], cap: u32) {
             }
         }
     }
-    for test in tests.iter_mut().filter(|test| 0.0 < test.points_waived) {
+    for test in tests.iter_mut().filter(|test| test.points_waived > 0.0) {
         let points = test.score.points + test.points_waived;
         test.score.points = points.min(test.score.points_max);
     }

@@ -126,7 +126,7 @@ impl Report {
     pub(crate) fn why_points_are_waived(&self) -> Option<String> {
         let waived: f64 = self.tests().map(|test| test.points_waived).sum();
         let points = |points: f64| counted(number(points), "point", "points");
-        (0.0 < waived).then(|| {
+        (waived > 0.0).then(|| {
             let cap = points(self.minor_cap().into());
             let waived = points(waived);
             format!(

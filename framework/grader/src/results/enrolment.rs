@@ -49,7 +49,7 @@ impl Report {
     pub(crate) fn is_late(&self) -> bool {
         let days = self.days_late().max(self.late.map(|late| late.days));
         !self.status.is_absent()
-            && (0 < days.unwrap_or(0) || self.upload().is_some_and(|it| it.is_late))
+            && (days.unwrap_or(0) > 0 || self.upload().is_some_and(|it| it.is_late))
     }
 
     /// The time of the upload and how late it is, as far as these are known.
@@ -60,7 +60,7 @@ impl Report {
         let roster_days = self.days_late();
         let late = match self.late.map(|late| late.days).or(roster_days) {
             _ if self.status.is_absent() => None,
-            Some(0) if 0 < roster_days.unwrap_or(0) => Some("late, without a penalty".to_owned()),
+            Some(0) if roster_days.unwrap_or(0) > 0 => Some("late, without a penalty".to_owned()),
             Some(0) | None => {
                 self.upload().is_some_and(|it| it.is_late).then(|| "marked late".to_owned())
             }

@@ -289,7 +289,7 @@ impl Log {
             Entry::Run(run) => self.line(&Line::Run(run)),
             Entry::Passed(test, seeds) => {
                 self.waiting.entry(test).or_default().join(&seeds);
-                if WRITE_EVERY < self.written.elapsed() { self.flush() } else { Ok(()) }
+                if self.written.elapsed() > WRITE_EVERY { self.flush() } else { Ok(()) }
             }
         }
     }

@@ -94,7 +94,7 @@ impl Report {
         let lacking = |score: Score| score.points_max - score.points;
         let share = if change < 0.0 {
             tests.points / self.score.points
-        } else if 0.0 < lacking(self.score) {
+        } else if lacking(self.score) > 0.0 {
             lacking(tests) / lacking(self.score)
         } else {
             tests.points_max / self.score.points_max.max(f64::MIN_POSITIVE)

@@ -28,6 +28,6 @@ impl Reach {
     }
 
     pub(crate) fn is_exhausted(&self) -> bool {
-        QUIET_RUNS_MIN <= self.quiet_count
+        self.quiet_count >= QUIET_RUNS_MIN
     }
 }

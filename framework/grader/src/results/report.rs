@@ -266,7 +266,7 @@ impl Report {
     /// order in which runs end. A minor failure cancels no run, because a later run may show harm.
     pub(crate) fn leave_out<'a>(&mut self, test: &str, planned: &'a [Run]) -> Vec<&'a Run> {
         let Some(TestReport { runs, score, .. }) = self.test(test) else { return Vec::new() };
-        let has_points = 0.0 < score.points_max;
+        let has_points = score.points_max > 0.0;
         let failed = runs.iter().filter(|run| run.clock == Clock::Virtual && run.fails_in_full());
         let failed: Vec<Run> = failed.map(RunReport::run).collect();
         let mut left_out = Vec::new();
@@ -335,7 +335,7 @@ impl Report {
         let verdicts =
             || test.runs.iter().filter(|it| it.clock == Clock::Virtual).map(|it| it.verdict);
         part.curve != Curve::AllOrNothing
-            && 0.0 < test.score.points_max
+            && test.score.points_max > 0.0
             && verdicts().any(|verdict| verdict == Verdict::Pass)
             && verdicts().any(Verdict::is_failure)
     }

@@ -67,7 +67,7 @@ impl Passes {
     }
 
     fn share(self, curve: Curve) -> Option<f64> {
-        (0 < self.counted).then(|| curve.share(f64::from(self.passed) / f64::from(self.counted)))
+        (self.counted > 0).then(|| curve.share(f64::from(self.passed) / f64::from(self.counted)))
     }
 }
 
@@ -110,10 +110,10 @@ pub(crate) fn test_share(
     curve: Curve,
 ) -> Share {
     let weight = |clock| f64::from(weights.under(clock));
-    let was_run = |tally: &Passes| 0 < tally.counted + tally.left_out;
+    let was_run = |tally: &Passes| tally.counted + tally.left_out > 0;
     let run = || tallies.iter().filter(|(_, tally)| was_run(tally));
     let sum: f64 = run().map(|(clock, _)| weight(*clock)).sum();
-    let part = |clock| if 0.0 < sum { weight(clock) / sum } else { 1.0 / run().count() as f64 };
+    let part = |clock| if sum > 0.0 { weight(clock) / sum } else { 1.0 / run().count() as f64 };
 
     let nothing = Share { won: 0.0, undecided: if run().count() == 0 { 1.0 } else { 0.0 } };
     run().fold(nothing, |share, (clock, tally)| match tally.share(curve) {

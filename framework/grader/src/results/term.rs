@@ -145,7 +145,7 @@ impl Report {
         }
         let is_fixed = report.decision.is_fixed();
         let late =
-            report.late.filter(|late| 0 < late.percent_off && !is_fixed).map(|it| it.to_string());
+            report.late.filter(|late| late.percent_off > 0 && !is_fixed).map(|it| it.to_string());
         self.remarks
             .extend(late.iter().chain(&report.remarks).map(|it| format!("{deadline}: {it}")));
         for mut part in report.parts {

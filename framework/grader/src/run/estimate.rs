@@ -48,7 +48,7 @@ impl Estimate {
         let mut spent = 0.0;
         let mut remaining = 0.0;
         let mut known_count = 0;
-        for runs in self.0.values().filter(|runs| 0 < runs.timed_count) {
+        for runs in self.0.values().filter(|runs| runs.timed_count > 0) {
             spent += runs.seconds;
             remaining += runs.seconds / f64::from(runs.timed_count) * f64::from(runs.open_count);
             known_count += runs.open_count;

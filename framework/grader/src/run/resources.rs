@@ -60,7 +60,7 @@ fn look(watched: &Weak<Mutex<Groups>>) {
     while let Some(groups) = watched.upgrade() {
         let began = Instant::now();
         let mut groups = groups.lock();
-        groups.retain(|_, used| 1 < Arc::strong_count(used));
+        groups.retain(|_, used| Arc::strong_count(used) > 1);
         if !groups.is_empty() {
             let all = younger.list();
             measure(&groups, &all, &seen_before);

@@ -137,7 +137,7 @@ fn is_whole_slurm_array(variable: impl Fn(&str) -> Option<String>) -> bool {
     let first = number("MIN").unwrap_or(1);
     let count = number("COUNT").unwrap_or(0);
     first <= 1
-        && 1 < count
+        && count > 1
         && number("STEP").is_none_or(|step| step <= 1)
         && number("MAX").is_none_or(|last| last.checked_sub(first) == Some(count - 1))
 }

@@ -24,7 +24,7 @@ pub(super) fn may_be_too_slow(clock: Clock, judgement: &Judgement, ended: &Ended
         Verdict::Pass => false,
         // The harness aborts a run whose stack is full, or whose thread computes for too long.
         Verdict::Aborted => true,
-        _ => clock == Clock::Real && NEGLIGIBLE_CPU < ended.used.cpu,
+        _ => clock == Clock::Real && ended.used.cpu > NEGLIGIBLE_CPU,
     }
 }
 

@@ -88,7 +88,7 @@ impl Output {
         let (head, rest) = bytes.split_at(bytes.len().min(KEPT_BYTES - self.head.len()));
         self.head.extend_from_slice(head);
         self.tail.extend_from_slice(rest);
-        if 2 * KEPT_BYTES < self.tail.len() {
+        if self.tail.len() > 2 * KEPT_BYTES {
             self.tail.drain(..self.tail.len() - KEPT_BYTES);
         }
     }
@@ -119,7 +119,7 @@ pub(crate) fn again_while_refused<T>(mut start: impl FnMut() -> io::Result<T>) -
         let result = start();
         let is_refused =
             result.as_ref().is_err_and(|error| error.kind() == io::ErrorKind::WouldBlock);
-        if !is_refused || START_TIMEOUT < began.elapsed() || interrupted() {
+        if !is_refused || began.elapsed() > START_TIMEOUT || interrupted() {
             return result;
         }
         std::thread::sleep(LOOK);
@@ -188,11 +188,11 @@ impl Process {
         let limit_bytes = limits.memory_bytes;
         // The sum from `/proc` counts a shared page once for each process, so it is too high. If a
         // cgroup limits the memory, leave the limit to the kernel.
-        if self.child.cgroup.is_none() && limit_bytes < bytes {
+        if self.child.cgroup.is_none() && bytes > limit_bytes {
             return Some(Limit::Memory { limit_bytes, bytes });
         }
         let limit_bytes = limits.output_bytes;
-        if limit_bytes < self.output.lock().byte_count - since.printed {
+        if self.output.lock().byte_count - since.printed > limit_bytes {
             return Some(Limit::Output { limit_bytes });
         }
         (limits.wall < since.at.elapsed()).then(|| {
@@ -321,7 +321,7 @@ mod tests {
         let mut refusals = 3;
         let started = again_while_refused(|| {
             refusals -= 1;
-            if 0 < refusals { Err(io::ErrorKind::WouldBlock.into()) } else { Ok("started") }
+            if refusals > 0 { Err(io::ErrorKind::WouldBlock.into()) } else { Ok("started") }
         });
         assert_eq!(started.ok(), Some("started"), "the third attempt succeeds");
         let missing = again_while_refused(|| Err::<(), _>(io::ErrorKind::NotFound.into()));

@@ -74,10 +74,10 @@ fn harness_failure(run: &Run, finding: &Finding) -> Failure {
 fn cause_in_run(record: &Record, ended: &EndedRun) -> Option<String> {
     let own_cpu = record.finding.lateness.map(|overload| overload.own_cpu);
     let children_cpu = own_cpu.map(|own_cpu| ended.used.cpu.saturating_sub(own_cpu));
-    if 0 < ended.used.processes_max {
+    if ended.used.processes_max > 0 {
         return Some("it started processes, which no Raft needs".to_owned());
     }
-    if OWN_THREADS_MIN <= ended.used.tasks_max {
+    if ended.used.tasks_max >= OWN_THREADS_MIN {
         return Some(format!("it had {} threads", ended.used.tasks_max));
     }
     let children_cpu = children_cpu.filter(|cpu| Overload::is_self_made(*cpu, ended.wall))?;

@@ -172,7 +172,7 @@ impl JobGroup {
     /// Whether the kernel has ended a process of the group because the group had no memory left.
     pub(crate) fn ran_out_of_memory(&self) -> bool {
         let text = self.read(&["memory.events", "memory.oom_control"]).unwrap_or_default();
-        field(&text, "oom_kill").is_some_and(|count| 0 < count)
+        field(&text, "oom_kill").is_some_and(|count| count > 0)
     }
 
     /// The maximum memory of all processes together. Shared pages count once. `None` before Linux

@@ -94,7 +94,7 @@ fn take_namespaces() -> io::Result<()> {
 fn close_inherited_files_on_exec() -> io::Result<()> {
     for entry in fs::read_dir("/proc/self/fd")?.flatten() {
         let number = entry.file_name().to_str().and_then(|name| name.parse().ok());
-        let Some(number) = number.filter(|number| 2 < *number) else { continue };
+        let Some(number) = number.filter(|number| *number > 2) else { continue };
         // SAFETY: the descriptor is open: it was listed just now, and this process has one thread.
         let file = unsafe { BorrowedFd::borrow_raw(number) };
         fcntl_setfd(file, FdFlags::CLOEXEC)?;

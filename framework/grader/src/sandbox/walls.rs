@@ -38,7 +38,7 @@ impl Walls {
     /// Whether builds can run under landlock. The compiler must be able to move files between
     /// folders.
     pub(super) fn confines_builds(self) -> bool {
-        LANDLOCK_MOVES <= self.landlock_version
+        self.landlock_version >= LANDLOCK_MOVES
     }
 
     /// The gaps that these walls leave for runs and builds, each with its cause.

@@ -25,7 +25,7 @@ pub(crate) fn out(text: impl Display) {
 /// The columns and lines of the terminal, or 80 and 50 if stdout is not a terminal.
 pub(crate) fn size() -> (usize, usize) {
     if let Ok(size) = rustix::termios::tcgetwinsize(stdout())
-        && 0 < size.ws_col
+        && size.ws_col > 0
     {
         return (size.ws_col.into(), size.ws_row.into());
     }

@@ -64,7 +64,7 @@ fn own_prefix() -> String {
 fn may_be_used_elsewhere(entry: &fs::DirEntry, own_prefix: &str) -> bool {
     let name = entry.file_name().to_string_lossy().into_owned();
     let age = entry.metadata().and_then(|about| about.modified()).map(|time| time.elapsed());
-    let is_old = matches!(age, Ok(Ok(age)) if FOREIGN_AGE_MAX < age);
+    let is_old = matches!(age, Ok(Ok(age)) if age > FOREIGN_AGE_MAX);
     name.contains(AFTER_MACHINE) && !name.starts_with(own_prefix) && !is_old
 }
 

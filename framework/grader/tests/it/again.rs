@@ -50,7 +50,7 @@ fn the_time_of_a_submission_is_that_of_its_own_runs() {
     let runs = report["parts"][0]["tests"][0]["runs"].as_array().expect("runs");
     let sum: f64 = runs.iter().filter_map(|run| run["wall_s"].as_f64()).sum();
     let wall = report["wall_s"].as_f64().expect("a number");
-    assert!(0.0 < sum && (wall - sum).abs() < 1e-4, "{wall} s, and {sum} s for the runs");
+    assert!(sum > 0.0 && (wall - sum).abs() < 1e-4, "{wall} s, and {sum} s for the runs");
 }
 
 #[test]

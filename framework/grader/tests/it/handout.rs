@@ -243,7 +243,7 @@ fn a_check_gives_cargo_new_sources_for_each_build() {
                 '"profile": {"opt_level": "0", "debug_assertions": true, "overflow_checks": true,' \
                 '"test": true}, "features": [], "filenames": [], "executable": "/usr/bin/false"}'"#,
     );
-    assert!(4 <= seen.lines().count() && seen.lines().all(|age| age == "new"), "{seen}");
+    assert!(seen.lines().count() >= 4 && seen.lines().all(|age| age == "new"), "{seen}");
 }
 
 pub(crate) fn handout_with(workspace: &Path, folder: &Path, text: &[&str]) -> GraderOutput {

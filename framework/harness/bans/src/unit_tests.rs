@@ -22,10 +22,10 @@ pub fn without_unit_tests(text: &str) -> String {
     let mut lines: Vec<&str> = text.split_inclusive('\n').collect();
     let is_blank = |line: Option<&&str>| line.is_none_or(|it| it.trim().is_empty());
     for Range { mut start, end } in test_items(text).into_iter().rev() {
-        while 0 < start && lines[start - 1].trim_start().starts_with("///") {
+        while start > 0 && lines[start - 1].trim_start().starts_with("///") {
             start -= 1;
         }
-        if 0 < start && is_blank(lines.get(start - 1)) && is_blank(lines.get(end)) {
+        if start > 0 && is_blank(lines.get(start - 1)) && is_blank(lines.get(end)) {
             start -= 1;
         }
         lines.drain(start..end);

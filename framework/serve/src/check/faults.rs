@@ -143,7 +143,7 @@ impl<'a> Faults<'a> {
             if answer_count < self.record.answer_count() {
                 answer_count = self.record.answer_count();
                 last_answer = Instant::now();
-            } else if PROGRESS_TIMEOUT < last_answer.elapsed() {
+            } else if last_answer.elapsed() > PROGRESS_TIMEOUT {
                 return Err(no_progress("no operation got an answer", self.cluster).await);
             }
         }

@@ -47,7 +47,7 @@ impl<'a> WrongAppends<'a> {
             let count = value.matches(text.as_str()).count();
             if count == 0 && operation.returned.is_some_and(|returned| returned < *read_at) {
                 wrong.lost.push((text, key));
-            } else if 1 < count {
+            } else if count > 1 {
                 wrong.repeated.push((text, key));
             }
         }

@@ -91,7 +91,7 @@ pub(crate) async fn read_text(headers: &HeaderMap, mut body: Incoming) -> Result
     };
     let read = tokio::time::timeout(HTTP_READ_TIMEOUT, read).await;
     let (status, why) = match read {
-        _ if VALUE_BYTES_MAX < byte_count => return Err(too_long()),
+        _ if byte_count > VALUE_BYTES_MAX => return Err(too_long()),
         Err(_) => (
             StatusCode::REQUEST_TIMEOUT,
             format!("the value did not arrive within {HTTP_READ_TIMEOUT:?}"),

@@ -110,7 +110,7 @@ impl Log {
 
     /// Records that the server has saved a new snapshot of this size.
     pub(super) fn saves_snapshot(&mut self, bytes: usize) {
-        self.snapshot = (0 < bytes).then_some(Snapshot { bytes, index_max: self.applied_max() });
+        self.snapshot = (bytes > 0).then_some(Snapshot { bytes, index_max: self.applied_max() });
     }
 
     /// Records a restart of the server, with a snapshot of this size.

@@ -18,7 +18,7 @@ pub(super) enum FrameError {
 /// Writes one frame, whose body is these parts.
 pub(super) fn write(mut stream: impl Write, parts: &[&[u8]]) -> Result<(), FrameError> {
     let bytes: usize = parts.iter().map(|part| part.len()).sum();
-    if FRAME_BYTES_MAX < bytes {
+    if bytes > FRAME_BYTES_MAX {
         return Err(FrameError::TooLarge { bytes, bytes_max: FRAME_BYTES_MAX });
     }
     let mut hasher = crc32fast::Hasher::new();
@@ -39,7 +39,7 @@ pub(super) fn read(mut stream: impl Read, bytes_max: usize) -> Result<Vec<u8>, F
     };
     let bytes = number()? as usize;
     let checksum = number()?;
-    if bytes_max < bytes {
+    if bytes > bytes_max {
         return Err(FrameError::TooLarge { bytes, bytes_max });
     }
     let mut body = Vec::new();

@@ -61,7 +61,7 @@ impl Lanes {
 
 impl Drop for Room<'_> {
     fn drop(&mut self) {
-        if 0 < self.bytes
+        if self.bytes > 0
             && let Some(lane) = self.lanes.lanes.lock().get_mut(&self.method)
         {
             *lane = Lane { bytes: lane.bytes - self.bytes, moved_at: Instant::now() };

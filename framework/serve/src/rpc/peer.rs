@@ -131,7 +131,7 @@ impl Peer {
         let revision = self.network.membership.revision();
         let mut idle = self.idle.lock();
         idle.retain(|(greeted, _)| greeted.revision == revision);
-        let old_count = idle.partition_point(|(_, since)| RPC_IDLE_TIMEOUT / 2 < since.elapsed());
+        let old_count = idle.partition_point(|(_, since)| since.elapsed() > RPC_IDLE_TIMEOUT / 2);
         idle.drain(..old_count);
         idle.pop().map(|(greeted, _)| greeted)
     }
@@ -143,7 +143,7 @@ impl Peer {
         }
         let began = Instant::now();
         let connection = self.connect_and_greet();
-        self.is_silent.store(connection.is_err() && CONNECT_TIMEOUT / 2 < began.elapsed(), Relaxed);
+        self.is_silent.store(connection.is_err() && began.elapsed() > CONNECT_TIMEOUT / 2, Relaxed);
         connection
     }
 

@@ -117,7 +117,7 @@ fn key_of(uri: &hyper::Uri) -> Result<String, Refusal> {
     if key.is_empty() {
         return wrong("the key is missing: use /kv/KEY");
     }
-    if KEY_BYTES_MAX < key.len() {
+    if key.len() > KEY_BYTES_MAX {
         let why = format!("the key has {} bytes, and the limit is {KEY_BYTES_MAX}", key.len());
         return Err(Refusal::new(StatusCode::URI_TOO_LONG, why));
     }

@@ -24,7 +24,7 @@ const INTERVAL: Duration = Duration::from_millis(100);
 /// The threshold of a server that starts with a snapshot of this size. `flag` is the value of
 /// `--snapshot-above`. `None` means no snapshots.
 pub(super) fn first_limit(flag: Option<usize>, snapshot_bytes: usize) -> Option<usize> {
-    Some(flag.unwrap_or(fitting_limit(snapshot_bytes))).filter(|bytes| 0 < *bytes)
+    Some(flag.unwrap_or(fitting_limit(snapshot_bytes))).filter(|bytes| *bytes > 0)
 }
 
 fn fitting_limit(snapshot_bytes: usize) -> usize {
@@ -42,7 +42,7 @@ pub(super) fn follow(server: &Server, mut growing_limit: Option<usize>) {
         let persister = Arc::clone(&server.current().persister);
         let snapshot_bytes = persister.snapshot_bytes();
         let largest_bytes = snapshot_bytes.max(persister.raft_state_bytes());
-        if DATA_BYTES_ADVISED / 4 * 3 < largest_bytes {
+        if largest_bytes > DATA_BYTES_ADVISED / 4 * 3 {
             alert(too_much_data());
         }
         let limit = fitting_limit(snapshot_bytes);

@@ -185,7 +185,7 @@ mod tests {
             let (tail, _) = writes.try_recv().expect("a write");
             on_disk.splice(tail.offset.., tail.bytes);
             assert!(on_disk == state, "round {round}: the disk has another state");
-            if 1 < round {
+            if round > 1 {
                 assert!(first_change < tail.offset + 4096, "round {round}: too much was copied");
             }
         }

@@ -138,7 +138,7 @@ fn serve(args: &ServeArgs, resources: Resources) -> Result<(), Error> {
 fn recorder(last_log: &str, persister: &Persister) -> Arc<Recorder> {
     // A Raft that has saved nothing starts without its log.
     let last_log =
-        if 0 < persister.raft_state_bytes() { serde_json::from_str(last_log).ok() } else { None };
+        if persister.raft_state_bytes() > 0 { serde_json::from_str(last_log).ok() } else { None };
     Recorder::start(last_log.unwrap_or_default(), persister.snapshot_bytes())
 }
 

@@ -108,7 +108,7 @@ fn a_connection_above_the_limit_is_refused_until_another_ends() {
         let (status, why) = server.ask("GET /status", "");
         status == 503 && why.contains("256 connections")
     });
-    assert!(256 <= idle.len(), "refused after {} connections", idle.len());
+    assert!(idle.len() >= 256, "refused after {} connections", idle.len());
     idle.clear();
     eventually("an answer", || server.ask("GET /status", "").0 == 200);
 }

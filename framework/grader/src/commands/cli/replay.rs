@@ -90,7 +90,7 @@ impl ReplayArgs {
     /// slashes.
     fn path_at(&self) -> Option<usize> {
         let is_path = |word: &String| word.contains(['/', '.']);
-        let exists = |word: &String| 1 < self.words.len() && Path::new(word).exists();
+        let exists = |word: &String| self.words.len() > 1 && Path::new(word).exists();
         self.words.iter().position(is_path).or_else(|| self.words.iter().position(exists))
     }
 

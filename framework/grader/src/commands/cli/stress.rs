@@ -105,7 +105,7 @@ fn duration(text: &str) -> Result<Duration, String> {
         _ => 0,
     };
     match number.parse::<u64>().ok().and_then(|number| number.checked_mul(seconds)) {
-        Some(seconds) if 0 < seconds => Ok(Duration::from_secs(seconds)),
+        Some(seconds) if seconds > 0 => Ok(Duration::from_secs(seconds)),
         _ => Err("a time is a number with `s`, `m` or `h`, for example `10m`".to_owned()),
     }
 }

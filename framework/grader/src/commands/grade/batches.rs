@@ -74,7 +74,7 @@ fn grade_in_batches(
         let end = due.nth(size).map_or(rest.len(), |(at, _)| at);
         let (batch, later) = rest.split_at_mut(end);
         rest = later;
-        if 0 < built_count && !interrupted() {
+        if built_count > 0 && !interrupted() {
             let left = began.elapsed() * (count - built_count) as u32 / built_count as u32;
             remark!("graded  {built_count} of {count} submissions{}", until("the end", left));
         }

@@ -45,7 +45,7 @@ impl Reference {
 
     /// Returns a remark if a crate of `sources` contains much of the reference.
     pub(super) fn remark(&self, sources: &Sources) -> Option<String> {
-        let copied = self.percents(sources).filter(|(_, percent)| COPIED_PERCENT_MIN <= *percent);
+        let copied = self.percents(sources).filter(|(_, percent)| *percent >= COPIED_PERCENT_MIN);
         let shares: Vec<_> =
             copied.map(|(krate, percent)| format!("{percent} % of {krate}")).collect();
         (!shares.is_empty()).then(|| {

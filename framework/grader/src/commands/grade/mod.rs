@@ -258,7 +258,7 @@ fn grade_groups<'a>(
 fn cpu_text(runner: &Runner, built_count: usize) -> Option<String> {
     let [build, virtual_s, real_s] = [None, Some(Clock::Virtual), Some(Clock::Real)]
         .map(|clock| runner.cpu_of(clock).as_secs_f64() / built_count as f64);
-    (0 < built_count).then(|| {
+    (built_count > 0).then(|| {
         format!(
             "CPU seconds for each submission: {build:.1} to build, {virtual_s:.1} under the virtual clock, \
              {real_s:.1} under the real clock"

@@ -230,7 +230,7 @@ fn draw_pictures(
         tasks.extend(submission.report.runs_to_draw().into_iter().map(|run| (index, run)));
     }
     let count = tasks.iter().filter(|(index, _)| batteries[*index].is_some()).count();
-    if 1 < submissions.len() && 0 < count && !interrupted() {
+    if submissions.len() > 1 && count > 0 && !interrupted() {
         remark!("draw    the pictures of {count} failures, about 20 a second");
     }
     let draw = |(index, (run, file)): (usize, (RunReport, String))| {

@@ -41,7 +41,7 @@ pub(super) fn check(project: &Path, folder: &Path, target: &Path) -> Result<u8, 
     if interrupt::interrupted() {
         return Ok(exit_code::INTERRUPTED);
     }
-    if 0 < mistakes {
+    if mistakes > 0 {
         say!("total   {mistakes} runs had a wrong result; do not give the hand-out to students");
         return Ok(exit_code::FAILED);
     }

@@ -77,7 +77,7 @@ fn refusal(source: &Path, folder: &Path, changes: &Changes<'_>) -> GradeError {
     for name in names(&changes.edited).iter().take(NAMED_MAX) {
         why.push_str(&format!("\n  {name}"));
     }
-    if NAMED_MAX < changes.edited.len() {
+    if changes.edited.len() > NAMED_MAX {
         why.push_str(&format!("\n  and {} more", changes.edited.len() - NAMED_MAX));
     }
     let mut instead =

@@ -155,7 +155,7 @@ impl Bench<'_> {
 /// Chooses the optimisation level for the mutants. Optimising only pays off with many runs.
 pub(super) fn optimisation(options: &MutantsArgs) -> Optimisation {
     let has_many_runs =
-        options.variants || (!options.witnesses && FEW_SEEDS_MAX < options.seeds.get());
+        options.variants || (!options.witnesses && options.seeds.get() > FEW_SEEDS_MAX);
     if has_many_runs { Optimisation::Little } else { Optimisation::None }
 }
 

@@ -165,7 +165,7 @@ impl Row {
     }
 
     pub(super) fn catching_tests(&self) -> impl Iterator<Item = String> {
-        self.tests.iter().filter(|(_, count)| 0 < count.caught).map(|(test, _)| test.clone())
+        self.tests.iter().filter(|(_, count)| count.caught > 0).map(|(test, _)| test.clone())
     }
 
     fn find_causes(&mut self, seen: &[RunReport]) {
@@ -194,7 +194,7 @@ impl Row {
     }
 
     fn line(&self) -> String {
-        let mut tests: Vec<_> = self.tests.iter().filter(|(_, tally)| 0 < tally.caught).collect();
+        let mut tests: Vec<_> = self.tests.iter().filter(|(_, tally)| tally.caught > 0).collect();
         tests.sort_by_key(|(_, tally)| std::cmp::Reverse(tally.caught));
         let by = tests.iter().take(3);
         let by = by.map(|(test, tally)| format!("{test} {}/{}", tally.caught, tally.runs));
@@ -246,7 +246,7 @@ impl Matrix {
         if let Some(message) = row.messages.first() {
             say!("    {}", message.headline.dimmed());
         }
-        if self.variants && 0 < row.caught {
+        if self.variants && row.caught > 0 {
             let texts = row.messages.iter().map(|message| message.text.as_str());
             texts.for_each(|text| say!("{}\n", text.trim_end()));
         }
@@ -271,7 +271,7 @@ impl Matrix {
             return self.print_counts();
         }
         let at_once = format!("caught in half of the seeds ({AT_ONCE_PERCENT} % should be)");
-        self.print_bar("caught at least once", &|row| 0 < row.caught);
+        self.print_bar("caught at least once", &|row| row.caught > 0);
         if let Some(gradings) = self.gradings {
             self.print_bar(&format!("caught in {gradings} of {gradings} gradings"), &|row| {
                 gradings <= row.caught
@@ -284,13 +284,13 @@ impl Matrix {
         self.print_bar("no first line names a rule that the mutant keeps", &|row| row.accused == 0);
         self.print_bar(&at_once, &|row| row.seeds <= 2 * row.caught);
         self.print_bar("a right rule named in three quarters of the catches", &|row| {
-            0 < row.catches && 3 * row.catches <= 4 * row.named
+            row.catches > 0 && 3 * row.catches <= 4 * row.named
         });
         let own = format!("own rule first or second in most catches ({OWN_PERCENT} % should be)");
         self.print_bar(&own, &|row| row.catches < 2 * row.own);
         if self.runs_all_tests {
             self.print_bar("own rule first or second in the first cause", &|row| row.own_cause);
-            let counts = self.rows.iter().map(|row| row.causes).filter(|count| 0 < *count);
+            let counts = self.rows.iter().map(|row| row.causes).filter(|count| *count > 0);
             let mean = counts.clone().sum::<usize>() as f64 / counts.count().max(1) as f64;
             say!("causes for one bug: {mean:.2} on average (at most {CAUSES_MAX} should be)");
         }
@@ -300,7 +300,7 @@ impl Matrix {
     fn print_counts(&self) {
         let built: Vec<_> = self.rows.iter().filter(|row| row.does_not_compile.is_none()).collect();
         let (caught, survivors): (Vec<&Row>, Vec<&Row>) =
-            built.iter().partition(|row| 0 < row.caught + row.panicked);
+            built.iter().partition(|row| row.caught + row.panicked > 0);
         let by_panic = caught.iter().filter(|row| row.caught == 0).count();
         let unexplained: Vec<_> = survivors.iter().filter(|row| row.harmless.is_none()).collect();
         say!("compiled: {} of {}", built.len(), self.rows.len());

@@ -61,7 +61,7 @@ impl Entry {
         // The download may show whether the upload is late: by a mark, or by its time.
         let is_late = match student.handed_in.as_ref().and_then(|time| policy.seconds_late(time)) {
             Some(_) if student.days_late.is_none() => return None,
-            Some(seconds) => Some(0 < seconds),
+            Some(seconds) => Some(seconds > 0),
             None => {
                 upload.lms.platform().arithmetic().deducts_for_lateness.then_some(upload.is_late)
             }

@@ -172,7 +172,7 @@ fn uploads_among(
     // their names only look like a learning platform's.
     let is_listed_twice = |sent: &Sent| {
         let is_listed = |item: &&intake::Item| roster.is_some_and(|it| it.names(&item.name));
-        1 < sent.items.len() && 1 < sent.items.iter().filter(is_listed).count()
+        sent.items.len() > 1 && sent.items.iter().filter(is_listed).count() > 1
     };
     if sent.iter().any(is_listed_twice) {
         (sent, passed_over) = intake::by_sender(items, None);

@@ -97,7 +97,7 @@ impl Differences {
         open.sort_by_cached_key(|it| Exports::read(&it.folder.join(EXPORTS)).ok()?.time());
         // Prefer any other folder to a term's copy of a deadline, because nobody grades in that
         // copy.
-        if 1 < open.len() {
+        if open.len() > 1 {
             open.retain(|source| source.role != Role::Copy);
         }
         let chosen = open.pop()?;
@@ -157,6 +157,6 @@ fn has((source, Line { report, .. }): Candidate<'_>) -> String {
         report.status.name().to_owned()
     }];
     facts.extend(report.upload().map(|upload| format!("for `{}`", shown(&upload.file))));
-    facts.extend(report.late.filter(|late| 0 < late.days).map(|late| format!("({late})")));
+    facts.extend(report.late.filter(|late| late.days > 0).map(|late| format!("({late})")));
     format!("{} has {}", source.shown(), facts.join(" "))
 }

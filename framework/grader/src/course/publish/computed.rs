@@ -167,7 +167,7 @@ impl Draft<'_> {
             computed.describe()
         );
         if let (Computed::Deducted(_), Some(late)) = (computed, decided.late)
-            && 0 < late.percent_off
+            && late.percent_off > 0
             && !decided.decision.is_fixed()
         {
             let platform = target.lms.platform().name();

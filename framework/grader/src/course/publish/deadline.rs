@@ -161,7 +161,7 @@ impl Draft<'_> {
                     .todo(what, format!("{} --roster FILE", self.closing.commands.grade_class()));
             }
             // A single submission is a self-check, or an autograder's.
-            (None, None) => self.closing.import = (1 < reports.len()).then_some(scores),
+            (None, None) => self.closing.import = (reports.len() > 1).then_some(scores),
         }
     }
 }

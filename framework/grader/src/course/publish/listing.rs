@@ -101,7 +101,7 @@ pub(super) fn doubts(before: &[Report], reports: &[Report]) -> Vec<String> {
                 decision.explained()
             ));
         }
-        if decision.days_late.is_some_and(|days| 0 < days) && report.late_policy.is_none() {
+        if decision.days_late.is_some_and(|days| days > 0) && report.late_policy.is_none() {
             doubts.push(format!(
                 "the days late of {name} change nothing: these results have no late policy"
             ));

@@ -109,7 +109,7 @@ pub(super) fn target<'a>(
 ) -> Result<Target<'a>, GradeError> {
     let mut target = Target { column, lms: roster.lms, scale: None };
     if is_on(file) {
-        target.scale = column.points_max.filter(|maximum| 0.0 < *maximum);
+        target.scale = column.points_max.filter(|maximum| *maximum > 0.0);
         if target.scale.is_none() {
             return Err(GradeError::usage(
                 format!(

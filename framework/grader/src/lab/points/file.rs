@@ -303,12 +303,12 @@ impl Grading {
             return Err(self.wrong(what, named.span().start, "the part has no such test"));
         }
         if let Curve::LinearAbove(percent) = curve
-            && 99 < *percent
+            && *percent > 99
         {
             let what = format!("the curve of part {name} is linear above {percent} percent");
             return Err(self.wrong(what, part.span().start, "at most 99 leaves room for points"));
         }
-        if 0 < *points.get_ref() && part.get_ref().weight() == 0.0 {
+        if *points.get_ref() > 0 && part.get_ref().weight() == 0.0 {
             let what = format!("part {name} has {} points to share", points.get_ref());
             return Err(self.wrong(what, points.span().start, "none of its tests has points"));
         }

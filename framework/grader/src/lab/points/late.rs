@@ -42,7 +42,7 @@ impl LatePenalty {
 
 impl LatePolicy {
     pub(super) fn mistake(&self) -> Option<String> {
-        if let Some(percent) = self.percent_off.iter().find(|percent| 100 < **percent) {
+        if let Some(percent) = self.percent_off.iter().find(|percent| **percent > 100) {
             return Some(format!("{percent} percent are more than all points"));
         }
         if self.deadline.is_some() && self.deadline().is_none() {

@@ -32,7 +32,7 @@ pub(super) fn place(name: &str) -> Result<Place, Refusal> {
     let parts = parts(name);
     let has_drive = matches!(name.as_bytes(), [drive, b':', ..] if drive.is_ascii_alphabetic());
     if name.starts_with(['/', '\\'])
-        || (has_drive && 1 < parts.len())
+        || (has_drive && parts.len() > 1)
         || name.contains('\0')
         || parts.contains(&"..")
     {
@@ -83,7 +83,7 @@ pub(super) fn is_hidden(parts: &[&str]) -> bool {
 /// Refuses a source path that is too long for some file systems, or has control characters.
 pub(super) fn check_writable(path: &str) -> Result<(), Refusal> {
     let is_long =
-        NAME_BYTES_MAX < path.len() || path.split('/').any(|part| PART_BYTES_MAX < part.len());
+        path.len() > NAME_BYTES_MAX || path.split('/').any(|part| part.len() > PART_BYTES_MAX);
     if is_long || path.contains(char::is_control) {
         let path = path.to_owned();
         let part_bytes = PART_BYTES_MAX;

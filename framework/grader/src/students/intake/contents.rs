@@ -88,10 +88,10 @@ impl Contents {
         open: impl FnOnce() -> Result<Box<dyn Read + 'a>, Refusal>,
     ) -> Result<bool, Refusal> {
         self.entry_count += 1;
-        if ENTRIES_MAX < self.entry_count {
+        if self.entry_count > ENTRIES_MAX {
             return Err(Refusal::TooManyEntries { limit: ENTRIES_MAX });
         }
-        if NAMES_BYTES_MAX < self.names_bytes {
+        if self.names_bytes > NAMES_BYTES_MAX {
             return Err(Refusal::TooLongNames { limit_bytes: NAMES_BYTES_MAX });
         }
         let place = place(self.below_start(name)?)?;
@@ -277,7 +277,7 @@ pub(super) fn copy(from: impl Read, path: &str, all_bytes: &mut u64) -> Result<F
     let mut copy = tempfile::tempfile()?;
     let room = INNER_ARCHIVE_BYTES_MAX.saturating_sub(*all_bytes);
     *all_bytes += io::copy(&mut from.take(room + 1), &mut copy)?;
-    if INNER_ARCHIVE_BYTES_MAX < *all_bytes {
+    if *all_bytes > INNER_ARCHIVE_BYTES_MAX {
         let path = path.to_owned();
         return Err(Refusal::TooLargeArchive { path, limit_bytes: INNER_ARCHIVE_BYTES_MAX });
     }

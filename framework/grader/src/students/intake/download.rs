@@ -131,7 +131,7 @@ impl Sent {
         let has_file = |attempt: &&Attempt| attempt.iter().any(|(item, _)| item.path == path);
         let Some(mut chosen) = self.attempts.iter().find(has_file).cloned() else { return };
         let has_two_labs = |files: &Attempt| {
-            1 < files.len() && matches!(take_attempt(files), Err(Refusal::TwoArchives { .. }))
+            files.len() > 1 && matches!(take_attempt(files), Err(Refusal::TwoArchives { .. }))
         };
         let latest = self.upload.latest_order();
         self.upload = upload_of(&chosen);
@@ -194,7 +194,7 @@ impl Sent {
     /// Takes the sources of the latest attempt that has any, and returns a remark that names it.
     pub(crate) fn take(&self) -> (Result<Sources, Refusal>, Option<String>) {
         let count = self.attempts.len();
-        if 1 < count && self.attempts.iter().any(|attempt| order_of(attempt).is_none()) {
+        if count > 1 && self.attempts.iter().any(|attempt| order_of(attempt).is_none()) {
             return (Err(Refusal::UnknownOrder { count }), None);
         }
 

@@ -30,7 +30,7 @@ impl Modules {
             let stem = name.trim_end_matches(".rs");
             match self.declared_as(stem) {
                 // The crate and `src` are no modules.
-                Some(module) if 2 <= depth => format!("{module}{}", &name[stem.len()..]),
+                Some(module) if depth >= 2 => format!("{module}{}", &name[stem.len()..]),
                 _ => name.to_owned(),
             }
         };

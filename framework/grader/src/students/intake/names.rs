@@ -74,7 +74,7 @@ fn harmless(file_name: &str, is_letter: fn(char) -> bool) -> String {
     let harmless =
         |symbol| if is_letter(symbol) || "-_.@+".contains(symbol) { symbol } else { '_' };
     let mut name: String = bare.chars().map(harmless).collect();
-    while FOLDER_BYTES_MAX < name.len() {
+    while name.len() > FOLDER_BYTES_MAX {
         name.pop();
     }
     let name = name.trim_start_matches('.');

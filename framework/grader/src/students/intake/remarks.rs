@@ -36,7 +36,7 @@ fn short(names: &[String], root: &str) -> String {
     let mut listed = Vec::new();
     let mut told_count = 0;
     for files in names.chunk_by(|one, next| folder(*one) == folder(*next)) {
-        if SHOWN_MAX <= listed.len() {
+        if listed.len() >= SHOWN_MAX {
             break;
         }
         told_count += files.len();

@@ -92,7 +92,7 @@ impl Search {
 
     fn open(&mut self, archive: Archive, level: usize) -> Result<Sources, Refusal> {
         self.opened_count += 1;
-        if ARCHIVES_MAX < self.opened_count {
+        if self.opened_count > ARCHIVES_MAX {
             return Err(Refusal::TooManyArchives { limit: ARCHIVES_MAX });
         }
         let mut contents = Contents::default();

@@ -89,7 +89,7 @@ impl Sources {
             }
             files.insert(path, text);
         }
-        if FILES_MAX < files.len() {
+        if files.len() > FILES_MAX {
             return Err(Refusal::TooManySources { limit: FILES_MAX });
         }
         let modules = Modules::in_texts(files.values());
@@ -147,7 +147,7 @@ pub(super) fn read(from: impl Read, path: &str, all_bytes: &mut u64) -> Content 
         from.take(FILE_BYTES_MAX + 1).read_to_end(&mut bytes)?;
         *all_bytes += bytes.len() as u64;
     }
-    if FILE_BYTES_MAX < bytes.len() as u64 {
+    if bytes.len() as u64 > FILE_BYTES_MAX {
         return Err(Refusal::TooLarge { path: path.to_owned(), limit_bytes: FILE_BYTES_MAX });
     }
     match *all_bytes {

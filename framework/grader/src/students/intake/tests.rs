@@ -122,7 +122,7 @@ fn archives_by_the_tools_of_honest_students_are_taken() {
     let archives: Archives = toml::from_str(archives).expect("a list");
     let project = project();
     let mut wrong = Vec::new();
-    let mut counts = BTreeMap::new();
+    let mut counts = BTreeMap::<&str, usize>::new();
     for (expected, by_tool) in [
         ("taken", &archives.taken),
         ("not_graded", &archives.not_graded),
@@ -155,7 +155,7 @@ fn archives_by_the_tools_of_honest_students_are_taken() {
     }
     println!("{counts:?}");
     assert!(wrong.is_empty(), "{}", wrong.join("\n"));
-    assert!(TAKEN_MIN <= counts["taken"], "only few archives could be made here: {counts:?}");
+    assert!(counts["taken"] >= TAKEN_MIN, "only few archives could be made here: {counts:?}");
 }
 
 /// Whether the result has the solution, and nothing else.

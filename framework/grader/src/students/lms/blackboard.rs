@@ -69,7 +69,7 @@ impl LearningPlatform for Blackboard {
                 (table.column(&["lastname"]), table.column(&["firstname"]), user)
             }
             // In another language, these are the first three columns.
-            None if grades.first().is_some_and(|column| 2 < column.at) => (Some(0), Some(1), 2),
+            None if grades.first().is_some_and(|column| column.at > 2) => (Some(0), Some(1), 2),
             _ => return None,
         };
         // Another table of the course may begin with the same headings.

@@ -218,7 +218,7 @@ fn likeliest(mut readings: Vec<Label>, class: &Class) -> Option<Label> {
         let Label { sender, person, .. } = &readings[*at];
         let names = class.senders.get(sender);
         let is_named = names.is_some_and(|names| names.contains(&letters(person)));
-        let can_be_id = *at == last || ID_DIGITS_MIN <= sender.len();
+        let can_be_id = *at == last || sender.len() >= ID_DIGITS_MIN;
         (is_named, can_be_id, names.is_some(), std::cmp::Reverse(*at))
     };
     let best = (0..=last).max_by_key(merit)?;

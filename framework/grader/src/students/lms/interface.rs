@@ -217,7 +217,7 @@ impl Lateness {
     }
 
     pub(super) fn from_seconds(seconds: f64) -> Self {
-        if 0.0 < seconds { Lateness::Seconds(seconds.round() as u64) } else { Lateness::Days(0) }
+        if seconds > 0.0 { Lateness::Seconds(seconds.round() as u64) } else { Lateness::Days(0) }
     }
 
     /// The days without a grace period.

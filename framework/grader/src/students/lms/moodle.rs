@@ -259,7 +259,7 @@ impl Worksheet {
         let has_dash = |at: &usize| table.cells(*at).any(|cell| cell.contains(" - "));
         let is_varied = table.rows.len() < 2 * different(1).len();
         let name =
-            (email.is_some() || (1 < others.len() && is_varied && !has_dash(&1))).then_some(1);
+            (email.is_some() || (others.len() > 1 && is_varied && !has_dash(&1))).then_some(1);
         others.retain(|at| Some(*at) != name && Some(*at) != email);
         // A department or a group may have a dash too, but only a status has a duration.
         let merit = |at: &usize| {

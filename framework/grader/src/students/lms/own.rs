@@ -47,7 +47,7 @@ impl LearningPlatform for Own {
         let is_shown = |at: &usize| {
             let is_used =
                 !table.heading(*at).is_empty() || table.cells(*at).any(|it| !it.is_empty());
-            is_used && (0 < *at || 0 < file)
+            is_used && (*at > 0 || file > 0)
         };
         Some(Layout {
             file: Some(file),

@@ -72,7 +72,7 @@ impl Roster {
         let column = self.column_for(parts)?;
         let title = folded(&column.title);
         let words =
-            Vec::from_iter(title.split(|it: char| !it.is_alphabetic()).filter(|it| 1 < it.len()));
+            Vec::from_iter(title.split(|it: char| !it.is_alphabetic()).filter(|it| it.len() > 1));
         let is_of_lab = words.is_empty()
             || words.iter().any(|word| LAB_WORDS.iter().any(|it| word.starts_with(it)));
         let has_only_these = parts_in(column).iter().all(|part| parts.contains(&&**part));

@@ -107,7 +107,7 @@ impl Table {
         let limit = MEBIBYTES_MAX << 20;
         let mut bytes = Vec::new();
         File::open(path)?.take(limit as u64 + 1).read_to_end(&mut bytes)?;
-        if limit < bytes.len() {
+        if bytes.len() > limit {
             return Err(io::Error::other(format!("a table may have at most {MEBIBYTES_MAX} MiB")));
         }
         Ok(bytes)
@@ -190,9 +190,9 @@ fn check_size(text: &str) -> Result<(), LineError> {
     let lines = (1..).zip(text.lines().map(|line| line.trim_end_matches(SEPARATORS)));
     for (count, (number, line)) in lines.filter(|(_, line)| !line.is_empty()).enumerate() {
         let is_wide = |separator: &char| line.matches(*separator).nth(COLUMNS_MAX - 1).is_some();
-        if ROWS_MAX < count {
+        if count > ROWS_MAX {
             return Err(LineError(number, format!("a table may have at most {ROWS_MAX} rows")));
-        } else if COLUMNS_MAX <= line.len() && SEPARATORS.iter().any(is_wide) {
+        } else if line.len() >= COLUMNS_MAX && SEPARATORS.iter().any(is_wide) {
             let why = format!("a table may have at most {COLUMNS_MAX} columns");
             return Err(LineError(number, why));
         }
@@ -213,7 +213,7 @@ fn likeliest_separator(text: &str) -> char {
         let rows = rows(&start, *separator);
         let usual_count = rows.iter().map(Row::usual_count).max();
         let widths = || rows.iter().map(|row| row.cells.len());
-        (usual_count, widths().filter(|width| 1 < *width).count(), widths().sum::<usize>())
+        (usual_count, widths().filter(|width| *width > 1).count(), widths().sum::<usize>())
     };
     SEPARATORS.into_iter().max_by_key(merit).unwrap_or(',')
 }
@@ -240,7 +240,7 @@ fn rows(text: &str, separator: char) -> Vec<Row> {
         let cells = record.iter().map(str::to_owned).collect();
         rows.push(Row { line: line as usize + empty_count, cells });
     }
-    rows.retain(|row| 0 < row.filled_count());
+    rows.retain(|row| row.filled_count() > 0);
     rows
 }
 

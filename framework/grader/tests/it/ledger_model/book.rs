@@ -51,8 +51,8 @@ impl Book {
         let hundredths = (points * (100 - 10 * days_late.unwrap_or(days)))
             .saturating_add_signed(100 * adjustment);
         // All uploads are punctual, so only a decision can make one late.
-        let has_days = 0 < days || days != self.days_late[student];
-        if has_days && days_late.is_none() && 0 < points {
+        let has_days = days > 0 || days != self.days_late[student];
+        if has_days && days_late.is_none() && points > 0 {
             return Grade::InDoubt(hundredths);
         }
         Grade::Points(hundredths)

@@ -49,7 +49,7 @@ impl Game {
 
     /// The students who have the same upload. The first one sends it.
     fn team(&self, student: usize) -> Range<usize> {
-        if self.has_team && 2 <= student { 2..4 } else { student..student + 1 }
+        if self.has_team && student >= 2 { 2..4 } else { student..student + 1 }
     }
 
     /// Writes a new upload for a student, and returns its path.
@@ -59,7 +59,7 @@ impl Game {
         let name =
             format!("sent-{deadline}/{}_{}_lab.zip", NAMES[team.start], 900_000 + self.file_count);
         let is_good = self.random.random_bool(0.7);
-        let has_partner = 1 < team.len();
+        let has_partner = team.len() > 1;
         self.class
             .lab
             .write(&name, if has_partner && !is_good { failing_upload() } else { upload(is_good) });
@@ -86,7 +86,7 @@ impl Game {
         let mut is_given = || old.is_none() || self.random.random_bool(0.3);
         let [has_part, has_secret, has_points, has_roster] = [(); 4].map(|()| is_given());
         // Many new uploads without a part would look like the download of another deadline.
-        if has_part || (student.is_none() && 3 <= book.results.iter().flatten().count()) {
+        if has_part || (student.is_none() && book.results.iter().flatten().count() >= 3) {
             message.push_str(&format!(" {part}"));
         }
         if has_secret {
