@@ -57,7 +57,7 @@ fn main() -> ExitCode {
     let status = grader.status().expect("the grader runs");
 
     let mut wrong = Vec::new();
-    let results = Vec::from_iter(specimens.iter().map(|specimen| result(&out, &specimen.name)));
+    let results: Vec<_> = specimens.iter().map(|specimen| result(&out, &specimen.name)).collect();
     let is_open = |found: &Value| found["status"] == "not_graded";
     let code = if results.iter().any(|found| !has_all_points(found) && !is_open(found)) {
         1

@@ -75,7 +75,7 @@ impl fmt::Display for Address {
 
 /// Formats the addresses as a value for `--peers`.
 pub(crate) fn list(addresses: &[Address]) -> String {
-    Vec::from_iter(addresses.iter().map(Address::to_string)).join(",")
+    addresses.iter().map(Address::to_string).collect::<Vec<_>>().join(",")
 }
 
 #[cfg(test)]

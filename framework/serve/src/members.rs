@@ -46,7 +46,11 @@ impl Members {
     pub(crate) fn new(me: usize, server_count: usize) -> Self {
         let own = rand::random();
         let known = (0..server_count).map(|server| (server == me).then_some(own));
-        Self { own, known: known.map(BTreeSet::from_iter).collect(), lost: BTreeSet::new() }
+        Self {
+            own,
+            known: known.map(|folder| folder.into_iter().collect()).collect(),
+            lost: BTreeSet::new(),
+        }
     }
 
     pub(crate) fn server_count(&self) -> usize {

@@ -26,8 +26,8 @@ pub fn guide(catalogue: &Catalogue) -> String {
     let mut page = HEAD.to_owned();
     for &Letter { initial, title, .. } in LETTERS {
         let _ = write!(page, "\n## {title}\n");
-        let mut bugs =
-            Vec::from_iter(catalogue.breaks.iter().filter(|it| it.id.starts_with(initial)));
+        let mut bugs: Vec<_> =
+            catalogue.breaks.iter().filter(|it| it.id.starts_with(initial)).collect();
         bugs.sort_by_key(|it| (it.rule().len(), &it.id)); // E2 before E10
         for bugs in bugs.chunk_by(|one, other| one.rule() == other.rule()) {
             let rule = bugs[0].rule();

@@ -141,7 +141,10 @@ mod tests {
         rustc.args(["raft.rs", "--crate-type=lib", "-O", "--target", &target_of_tests()]);
         assert!(rustc.current_dir(&folder).status().expect("the compiler runs").success());
         let found = statics::find(&folder.path().join("libraft.rlib")).expect("a library").statics;
-        assert_eq!(Vec::from_iter(found.iter().map(|it| &it.name)), ["raft::ONE", "raft::ZERO"]);
+        assert_eq!(
+            found.iter().map(|it| &it.name).collect::<Vec<_>>(),
+            ["raft::ONE", "raft::ZERO"]
+        );
     }
 
     #[test]

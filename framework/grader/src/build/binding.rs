@@ -76,7 +76,7 @@ fn statements(crates: &[&str]) -> Vec<String> {
     } else {
         &[without_raft]
     };
-    let mut lines = Vec::from_iter(base.iter().map(|&line| line.to_owned()));
+    let mut lines: Vec<_> = base.iter().map(|&line| line.to_owned()).collect();
     for (krate, feature, call) in SERVICES.iter().filter(|(krate, ..)| crates.contains(krate)) {
         let is_there = format!("not(without = {krate:?})");
         lines.push(match feature {
@@ -108,7 +108,7 @@ mod tests {
     #[test]
     fn the_project_has_the_source_for_all_crates() {
         let own = include_str!("../../../../tests/tests/battery.rs").replace('\r', "");
-        assert_eq!(source(&Vec::from_iter(student_crates::names()), "None"), own);
+        assert_eq!(source(&student_crates::names().collect::<Vec<_>>(), "None"), own);
     }
 
     #[test]
@@ -116,7 +116,7 @@ mod tests {
         for crates in [&["kvsrv"][..], &["raft"], &["raft", "shardctrler"]] {
             let source = for_hand_out(crates);
             let is_named = |krate: &&str| source.contains(&format!("<{krate}::"));
-            assert_eq!(Vec::from_iter(student_crates::names().filter(is_named)), crates);
+            assert_eq!(student_crates::names().filter(is_named).collect::<Vec<_>>(), crates);
         }
     }
 }

@@ -131,7 +131,7 @@ mod tests {
         let function = |number| format!("pub fn {text}_{number:0200}(x: u64) -> u64 {{ x + 1 }}\n");
         fs::create_dir_all(workspace.join("src")).expect("a folder");
         fs::write(workspace.join("Cargo.toml"), manifest).expect("a file");
-        fs::write(workspace.join("src/lib.rs"), String::from_iter((0..400).map(function)))
+        fs::write(workspace.join("src/lib.rs"), (0..400).map(function).collect::<String>())
             .expect("a file");
         let mut cargo = Command::new(env!("CARGO"));
         cargo.args(["build", "--message-format=json", "--target", &target_of_tests()]);
@@ -164,6 +164,6 @@ mod tests {
         shared.copy_to(&copy.join("target")).expect("a copy");
         build(&copy, "submitted");
         let changed = contents().into_iter().filter(|file| !before.contains(file));
-        assert_eq!(Vec::from_iter(changed.map(|(_, file)| file)), [] as [PathBuf; 0]);
+        assert_eq!(changed.map(|(_, file)| file).collect::<Vec<_>>(), [] as [PathBuf; 0]);
     }
 }

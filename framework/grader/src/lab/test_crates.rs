@@ -104,8 +104,8 @@ mod tests {
     fn an_unknown_test_loses_no_crate_that_it_may_run() {
         assert_eq!(crates("4X::unknown", needs), ["raft"]);
         assert_eq!(crates("4X::unknown", can_run), ["raft", "shardctrler", "shardkv"]);
-        assert_eq!(crates("5A::hidden", can_run), Vec::from_iter(student_crates::names()));
+        assert_eq!(crates("5A::hidden", can_run), student_crates::names().collect::<Vec<_>>());
         assert_eq!(crates("2H::hidden", needs), ["raft"]);
-        assert_eq!(crates("2H::hidden", can_run), Vec::from_iter(student_crates::names()));
+        assert_eq!(crates("2H::hidden", can_run), student_crates::names().collect::<Vec<_>>());
     }
 }

@@ -40,7 +40,7 @@ pub(super) fn caveats(target: Target<'_>, reports: &[Report]) -> Vec<String> {
     let parts = part_names(reports);
     let named = parts_in(column);
     if !named.is_empty() && !named.iter().any(|part| parts.contains(part.as_str())) {
-        let parts = Vec::from_iter(parts).join(" ");
+        let parts = parts.into_iter().collect::<Vec<_>>().join(" ");
         caveats.push(format!("names another part than {parts}; --column names another column"));
     }
     caveats

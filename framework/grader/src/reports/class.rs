@@ -25,7 +25,7 @@ pub(crate) fn summary(reports: &[Report]) -> Value {
             "submission": report.submission,
             "status": report.status,
             "message": report.message,
-            "remarks": Vec::from_iter(report.remarks.iter().chain(&report.similarity)),
+            "remarks": report.remarks.iter().chain(&report.similarity).collect::<Vec<_>>(),
             "exit_code": report.exit_code,
             "parts": parts.collect::<Vec<_>>(),
             "roster": roster.collect::<Value>(),

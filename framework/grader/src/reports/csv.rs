@@ -28,7 +28,8 @@ pub(crate) fn table(reports: &[Report]) -> String {
     let parts = part_names(reports);
     let from_roster = roster_columns(reports);
     let has_final = reports.iter().any(Report::has_final_column);
-    let unchecked = |report: &Report| Vec::from_iter(report.unchecked_rules()).join(" ");
+    let unchecked =
+        |report: &Report| report.unchecked_rules().into_iter().collect::<Vec<_>>().join(" ");
     let mut remarks = vec![
         ("unchecked_rules", reports.iter().map(unchecked).collect()),
         ("grader_note", mixed::notes(reports)),

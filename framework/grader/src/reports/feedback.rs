@@ -56,7 +56,7 @@ pub(crate) fn write(
     }
     let with_comment =
         addressed.iter().filter(|it| it.file.is_shared && !it.report.decision.comment.is_empty());
-    let with_comment = Vec::from_iter(with_comment.map(|it| &it.report.submission));
+    let with_comment: Vec<_> = with_comment.map(|it| &it.report.submission).collect();
     for (names, what) in [
         (left_out, format!("{ARCHIVE} has no report for")),
         (with_comment, format!("partners can read {ARCHIVE}, so it lacks your comment to")),

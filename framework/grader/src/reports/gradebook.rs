@@ -115,7 +115,7 @@ impl Gradebook<'_> {
         let is_open = |member: &Member| {
             columns.iter().any(|it| books.offers.is_correction(&it.key, id_of(member)))
         };
-        let changed = Vec::from_iter(all.iter().filter(|(member, _)| is_open(member)).cloned());
+        let changed: Vec<_> = all.iter().filter(|(member, _)| is_open(member)).cloned().collect();
         let mut write = |name: &str, rows: &[Row<'_>]| {
             let (ending, bytes) = self.roster.import_file(form, &columns, rows);
             let name = format!("{name}.{ending}");
@@ -136,7 +136,7 @@ impl Gradebook<'_> {
         let mut earlier_offers = books.other_offers.iter().chain([&books.earlier_offers]);
         let is_first =
             !earlier_offers.any(|offers| columns.iter().any(|it| offers.has_column(&it.key)));
-        let headings = Vec::from_iter(columns.iter().map(|it| format!("`{}`", it.shown())));
+        let headings: Vec<_> = columns.iter().map(|it| format!("`{}`", it.shown())).collect();
         let count = counted(all.len(), "student");
         let whole = format!("{path}: {count}, in the column {}", headings.join(" and "));
         closing.import = match changes {

@@ -11,7 +11,7 @@ pub(crate) fn without_policy(reports: &[Report]) -> Option<String> {
             && report.late_policy.is_none()
             && !report.decision.settles_lateness()
     };
-    let names = Vec::from_iter(reports.iter().filter(is_free).map(|it| &it.submission));
+    let names: Vec<_> = reports.iter().filter(is_free).map(|it| &it.submission).collect();
     (!names.is_empty()).then(|| {
         format!(
             "{} handed in late, but these results have no late policy; to deduct points, grade with \

@@ -53,7 +53,7 @@ pub(crate) fn part_names<'a>(reports: impl IntoIterator<Item = &'a Report>) -> B
 
 /// The course and the parts that these reports are about: `Distributed Systems: 2A 2B`.
 fn assignment(reports: &[Report]) -> String {
-    let parts = Vec::from_iter(part_names(reports)).join(" ");
+    let parts = part_names(reports).into_iter().collect::<Vec<_>>().join(" ");
     match reports.iter().find_map(|report| report.course.as_ref()) {
         Some(course) => format!("{course}: {parts}"),
         None => format!("Raft lab: {parts}"),

@@ -21,7 +21,7 @@ pub(super) fn apply(tests: &mut [&mut TestReport], cap: u32) {
     }
     for group in shared_caps(&failures) {
         let mut left = f64::from(cap);
-        let group = Vec::from_iter(group.into_iter().map(|place| places[place]));
+        let group: Vec<_> = group.into_iter().map(|place| places[place]).collect();
         for runs in group.chunk_by(|one, next| one.0 == next.0) {
             let test = &mut *tests[runs[0].0];
             let minor_count = test.runs.iter().filter(|run| run.minor().is_some()).count();

@@ -113,12 +113,12 @@ impl Decision {
     pub(crate) fn with_reason(self, reason: &str) -> Self {
         let others = self.without_reason(reason);
         let all = [&others.reason, reason].into_iter().filter(|it| !it.is_empty());
-        Decision { reason: Vec::from_iter(all).join("; "), ..others }
+        Decision { reason: all.collect::<Vec<_>>().join("; "), ..others }
     }
 
     pub(crate) fn without_reason(self, reason: &str) -> Self {
         let others = self.reason.split("; ").filter(|it| *it != reason);
-        Decision { reason: Vec::from_iter(others).join("; "), ..self }
+        Decision { reason: others.collect::<Vec<_>>().join("; "), ..self }
     }
 
     /// Serialises the decision for a file in the student's folder, so with an empty reason.
@@ -152,6 +152,6 @@ impl fmt::Display for Decision {
             self.days_late.map(|days| format!("days late set to {days}")),
             self.is_dropped.then(|| "dropped".to_owned()),
         ];
-        f.write_str(&Vec::from_iter(all.into_iter().flatten()).join(", "))
+        f.write_str(&all.into_iter().flatten().collect::<Vec<_>>().join(", "))
     }
 }

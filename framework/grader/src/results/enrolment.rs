@@ -70,6 +70,6 @@ impl Report {
         let draft =
             self.student.as_ref().is_some_and(|it| it.is_draft).then(|| "a draft".to_owned());
         let facts = [self.handed_in().cloned(), late, draft];
-        Vec::from_iter(facts.into_iter().flatten()).join(", ")
+        facts.into_iter().flatten().collect::<Vec<_>>().join(", ")
     }
 }

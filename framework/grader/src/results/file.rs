@@ -197,7 +197,7 @@ impl Head {
         let pairs = facts(self).into_iter().zip(facts(head)).filter(|(one, other)| one != other);
         let changed =
             self.settings.iter().filter(|(what, value)| head.settings.get(*what) != Some(value));
-        let changed = Vec::from_iter(changed.map(|(what, _)| what.as_str())).join(", ");
+        let changed = changed.map(|(what, _)| what.as_str()).collect::<Vec<_>>().join(", ");
         let describe = |((what, one), (_, other)): ((&str, String), (&str, String))| {
             if what == build && !changed.is_empty() {
                 format!("they differ in {changed}")

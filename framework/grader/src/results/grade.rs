@@ -128,6 +128,6 @@ impl Report {
         let by_deadline =
             self.deadline_decisions.iter().map(|(name, it)| format!("{name}: {}", text(it)));
         let own = (!self.decision.is_empty()).then(|| text(&self.decision));
-        Vec::from_iter(by_deadline.chain(own)).join("; ")
+        by_deadline.chain(own).collect::<Vec<_>>().join("; ")
     }
 }

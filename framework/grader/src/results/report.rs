@@ -223,7 +223,7 @@ impl Report {
             // The stored versions of a folder contain hashes of this text.
             let test =
                 |it: &TestReport| format!("({:?}, {})", it.test, number(it.score.points_max));
-            let tests = Vec::from_iter(part.tests.iter().map(test)).join(", ");
+            let tests = part.tests.iter().map(test).collect::<Vec<_>>().join(", ");
             scale.push_str(&format!("{} {:?} [{tests}]", part.part, part.curve));
         }
         scale
@@ -383,7 +383,10 @@ impl Report {
             }
         }
         let cap = self.minor_cap();
-        cap::apply(&mut Vec::from_iter(self.parts.iter_mut().flat_map(|it| &mut it.tests)), cap);
+        cap::apply(
+            &mut self.parts.iter_mut().flat_map(|it| &mut it.tests).collect::<Vec<_>>(),
+            cap,
+        );
         for part in &mut self.parts {
             part.score = Score::sum(part.tests.iter().map(|test| test.score));
         }

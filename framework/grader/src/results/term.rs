@@ -57,7 +57,8 @@ impl Report {
         term.status = open.into_iter().chain(judged).find(has).unwrap_or(Status::NotSubmitted);
         term.is_incomplete = counting().any(|it| it.is_incomplete && !it.decision.is_fixed());
         term.doubt = counting().find_map(Report::open_doubt).map(|_| Doubt::InDeadline);
-        term.message = Vec::from_iter(counting().filter_map(Report::message_in_term)).join("; ");
+        term.message =
+            counting().filter_map(Report::message_in_term).collect::<Vec<_>>().join("; ");
 
         deadlines.into_iter().for_each(|deadline| term.add_deadline(deadline));
         if term.parts.is_empty() && term.has_excused_deadline() {

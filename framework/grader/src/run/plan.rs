@@ -87,7 +87,8 @@ impl Plan {
         let (Seeds::Secret(_, SeedSource::Code), Some(sources)) = (&self.seeds, sources) else {
             return self.tests.iter().map(|test| (test.clone(), name.to_owned())).collect();
         };
-        let crates = Vec::from_iter(student_crates::names().map(|it| (it, code_hash(sources, it))));
+        let crates: Vec<_> =
+            student_crates::names().map(|it| (it, code_hash(sources, it))).collect();
         let key = |test: &String| {
             let tested = crates.iter().filter(|(krate, _)| self.grading.can_run(test, krate));
             (test.clone(), tested.map(|(_, hash)| hash.as_str()).collect())
@@ -153,9 +154,9 @@ impl Plan {
 fn code_hash(sources: &Sources, krate: &str) -> String {
     let code = |text: &String| {
         let text = text.trim_start_matches('\u{feff}').replace("\r\n", "\n");
-        Vec::from_iter(tokens(&text).map(|(_, word)| word)).join(" ")
+        tokens(&text).map(|(_, word)| word).collect::<Vec<_>>().join(" ")
     };
     let own = sources.only(|other| other == krate);
-    let files = Vec::from_iter(own.files.iter().map(|(name, text)| (name, code(text))));
+    let files: Vec<_> = own.files.iter().map(|(name, text)| (name, code(text))).collect();
     digest(files.iter().map(|(name, code)| (name.as_str(), code.as_bytes())))
 }

@@ -122,7 +122,7 @@ pub(crate) fn identify(seekers: &[Identity], candidates: &[Identity]) -> Vec<Mat
             }
         }
         for (at, found) in fitting {
-            match Vec::from_iter(&found)[..] {
+            match found.iter().collect::<Vec<_>>()[..] {
                 [&only] if proof != Proof::Likeness && parties[&only].len() == 1 => {
                     sure[at] = Some(only);
                     taken.insert(only);

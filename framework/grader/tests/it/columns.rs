@@ -6,8 +6,8 @@ use crate::canvas_class::{ALL, Class, assert_says, export};
 fn class_with(columns: &[(&str, u32)]) -> Class {
     let class = Class::new();
     let headings = (1..).zip(columns).map(|(id, (title, _))| format!("{title} ({id})"));
-    let maxima = Vec::from_iter(columns.iter().map(|(_, maximum)| maximum.to_string()));
-    let text = export(&Vec::from_iter(headings).join(","), [""; 4]);
+    let maxima: Vec<_> = columns.iter().map(|(_, maximum)| maximum.to_string()).collect();
+    let text = export(&headings.collect::<Vec<_>>().join(","), [""; 4]);
     class.lab.write("export.csv", text.replace(",,,,10", &format!(",,,,{}", maxima.join(","))));
     class
 }

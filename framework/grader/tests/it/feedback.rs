@@ -32,11 +32,11 @@ fn delivered(class: &Class, address: fn(&str) -> String) -> Files {
 
 /// The IDs of the student and of the upload.
 fn canvas(name: &str) -> String {
-    Vec::from_iter(name.split('_').filter(|it| it.parse::<u64>().is_ok()).take(2)).join(" ")
+    name.split('_').filter(|it| it.parse::<u64>().is_ok()).take(2).collect::<Vec<_>>().join(" ")
 }
 
 fn moodle(name: &str) -> String {
-    match Vec::from_iter(name.splitn(5, '_'))[..] {
+    match name.splitn(5, '_').collect::<Vec<_>>()[..] {
         [_, participant, "assignsubmission", "file", "report.zip"] => participant.to_owned(),
         _ => panic!("Moodle ignores `{name}`"),
     }
@@ -57,7 +57,7 @@ fn canvas_gets_the_current_report_of_each_sender() {
     assert_says(&class.grade("again"), &["feedback.zip again, or send ada_4101 the new report"]);
     class.decide("results", "student,points,dropped\nada,7,\nbo,,yes\n");
     let files = delivered(&class, canvas);
-    assert_eq!(Vec::from_iter(files.keys()), ["4101 900001", "4103 900001"]);
+    assert_eq!(files.keys().collect::<Vec<_>>(), ["4101 900001", "4103 900001"]);
     for (report, name) in files.values().map(|it| report(it)).zip(["ada", "cyd"]) {
         assert!(report.contains(&format!("<h1>{name}<")), "{report}");
     }
@@ -74,7 +74,7 @@ fn a_group_on_canvas_reads_nothing_about_a_single_member() {
     class.lab.write("results/decisions.csv", "student,points\nada,7\ndov,3\n");
     class.grade(&format!("teams {FLAGS}"));
     let files = delivered(&class, canvas);
-    assert_eq!(Vec::from_iter(files.keys()), ["4101 900001", "4103 900003"]);
+    assert_eq!(files.keys().collect::<Vec<_>>(), ["4101 900001", "4103 900003"]);
     for (report, name) in files.values().map(|it| report(it)).zip(["team_2", "cyd"]) {
         assert!(
             report.contains(&format!("<h1>{name}<")) && !report.contains("decided"),
@@ -139,7 +139,7 @@ fn moodle_gets_the_numbers_of_participants_and_never_that_of_a_group() {
         &["upload  results/feedback.zip: 2 reports", "has no report for Cyd_3, Dov_4\n"],
     );
     let files = delivered(&class, moodle);
-    assert_eq!(Vec::from_iter(files.keys()), ["1", "2"]);
+    assert_eq!(files.keys().collect::<Vec<_>>(), ["1", "2"]);
     assert!(
         report(&files["1"]).contains("<h1>Ada_2 Quill<") && report(&files["2"]).contains("<h1>Bo<")
     );

@@ -262,7 +262,7 @@ fn cargo_builds_only_the_crates_of_the_stage() {
             .args(["tree", "--offline", "--locked", "--prefix=none"])
             .args(args);
         let tree = format!("\n{}", run(cargo).out);
-        Vec::from_iter(CRATES.into_iter().filter(|name| tree.contains(&format!("\n{name} v"))))
+        CRATES.into_iter().filter(|name| tree.contains(&format!("\n{name} v"))).collect::<Vec<_>>()
     };
     assert_eq!(handout_with(project(), folder.path(), &["2A"]).code, 0);
     assert_eq!(crates_of(&["-p", "lab-tests"]), ["raft"]);

@@ -24,7 +24,7 @@ fn an_update_stops_at_the_edited_files_that_it_would_replace() {
     let before = contents(&course.path("lab"));
 
     let output = course.run("project", "handout lab 2B --update");
-    let named = Vec::from_iter(output.err.lines().skip(1).take_while(|it| it.starts_with("  ")));
+    let named: Vec<_> = output.err.lines().skip(1).take_while(|it| it.starts_with("  ")).collect();
     let expected =
         ["  .cargo/config.toml", "  README.md", "  labrt/src/lib.rs", "  labrt/src/mine.rs"];
     assert_eq!((output.code, named), (3, expected.to_vec()), "{}", output.err);

@@ -130,14 +130,14 @@ fn a_hand_out_of_0_9_0_becomes_a_present_one() {
         assert!(all.remove("framework/handed-out.txt").is_some());
     }
     let differs = |path: &&String| after.get(*path) != expected.get(*path);
-    let others = Vec::from_iter(after.keys().chain(expected.keys()).filter(differs));
+    let others: Vec<_> = after.keys().chain(expected.keys()).filter(differs).collect();
     assert!(others.is_empty(), "it differs from a fresh hand-out in {others:?}");
 
     let mut cargo = Command::new(env!("CARGO"));
     cargo.args(["tree", "--offline", "--locked"]).current_dir(old);
     let output = run(cargo);
     // Another test may hold cargo's lock.
-    let warnings = Vec::from_iter(output.err.lines().filter(|it| !it.contains("Blocking")));
+    let warnings: Vec<_> = output.err.lines().filter(|it| !it.contains("Blocking")).collect();
     assert_eq!((output.code, warnings), (0, Vec::new()));
 }
 

@@ -235,7 +235,7 @@ fn deleting_an_adopted_grade_leaves_the_instructors_row() {
     let table = class.lab.read("decisions.csv");
     let output = class.decide("results", &table.replace("-2", "-1"));
     assert_says(&output, &["points set to 5 here, and points adjusted by -1"]);
-    let own = Vec::from_iter(table.lines().filter(|row| !row.contains("entered"))).join("\n");
+    let own = table.lines().filter(|row| !row.contains("entered")).collect::<Vec<_>>().join("\n");
     assert_says(
         &class.decide("results", &own),
         &["cyd_4103 from 5 to 7", "has lost the grader's row for cyd_4103"],

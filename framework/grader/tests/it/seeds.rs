@@ -125,7 +125,7 @@ fn identical_code_gets_identical_points_under_the_real_clock_too() {
     let verdicts = |name: &str| {
         let report = lab.json(&format!("{name}/grading.json"));
         let runs = report["parts"][0]["tests"][0]["runs"].as_array().expect("runs");
-        Vec::from_iter(runs.iter().map(|run| run["verdict"].clone()))
+        runs.iter().map(|run| run["verdict"].clone()).collect::<Vec<_>>()
     };
     assert_eq!(verdicts("ann").len(), 12);
     assert_eq!([verdicts("bob"), verdicts("cyd")], [verdicts("ann"), verdicts("ann")]);

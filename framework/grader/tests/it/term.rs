@@ -147,7 +147,7 @@ impl Term {
                 files.extend(self.files(time));
             }
         }
-        self.lab.write("download.zip", zip(&Vec::from_iter(files)));
+        self.lab.write("download.zip", zip(&files.into_iter().collect::<Vec<_>>()));
         self.grade("download.zip")
     }
 

@@ -90,5 +90,5 @@ fn uncontrolled_uses(code: &[Code<'_>]) -> Vec<String> {
     let warning = |(file, line, item): (&str, usize, &Uncontrolled)| {
         format!("{file}:{line} uses {}: {}; use {}", item.path, item.reason, item.instead)
     };
-    BTreeSet::from_iter(uses).into_iter().map(warning).collect()
+    uses.collect::<BTreeSet<_>>().into_iter().map(warning).collect()
 }

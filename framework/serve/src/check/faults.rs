@@ -80,7 +80,7 @@ impl<'a> Faults<'a> {
         match fault {
             Fault::KillLeader => self.kill(&[leader]),
             Fault::KillAny => self.kill(&[any]),
-            Fault::KillAll => self.kill(&Vec::from_iter(servers)),
+            Fault::KillAll => self.kill(&servers.collect::<Vec<_>>()),
             Fault::CutOffLeader => {
                 self.cut_off(leader);
                 sleep(Duration::from_secs(1)).await;

@@ -148,7 +148,7 @@ fn server_and_action<'a>(path: &'a str, cluster: &Cluster) -> Option<(usize, &'a
 }
 
 fn not_found(cluster: &Cluster) -> Refusal {
-    let ports = Vec::from_iter(cluster.ports.iter().map(u16::to_string)).join(", ");
+    let ports = cluster.ports.iter().map(u16::to_string).collect::<Vec<_>>().join(", ");
     let why = format!(
         "this is the page of a cluster; its servers have /kv/KEY and /status on 127.0.0.1, \
          at the ports {ports}"

@@ -27,7 +27,8 @@ impl Reservation {
 
 pub(super) fn reserve(count: usize) -> io::Result<Vec<Reservation>> {
     let tries = std::iter::repeat_with(|| rand::random_range(PORTS)).take(1000);
-    let reserved = Vec::from_iter(tries.filter_map(|port| Reservation::new(port).ok()).take(count));
+    let reserved: Vec<_> =
+        tries.filter_map(|port| Reservation::new(port).ok()).take(count).collect();
     if reserved.len() < count {
         return Err(io::Error::other(format!("too few of {PORTS:?} are free on 127.0.0.1")));
     }

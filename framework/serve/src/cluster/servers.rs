@@ -77,7 +77,7 @@ impl Cluster {
                 )),
             }
         }
-        let mut ports = Vec::from_iter(reservations.iter().map(|it| it.port));
+        let mut ports: Vec<_> = reservations.iter().map(|it| it.port).collect();
         let peers: Vec<Address> =
             ports.drain(..usize::from(count)).map(Address::loopback).collect();
         let processes = ports.iter().enumerate().map(|(me, port)| {
@@ -216,7 +216,7 @@ impl Cluster {
     /// Fetches the internals of each running server, and stores them. It ignores the answer if the
     /// process has changed meanwhile.
     pub(super) async fn look_inside(&self) {
-        let asked = Vec::from_iter(self.processes.iter().map(|process| process.lock().id()));
+        let asked: Vec<_> = self.processes.iter().map(|process| process.lock().id()).collect();
         for (server, inside) in self.ask_all("/inside").await.into_iter().enumerate() {
             let mut process = self.processes[server].lock();
             if inside.is_some() && process.id() == asked[server] {
@@ -236,7 +236,7 @@ impl Cluster {
     ) -> Vec<Option<T>> {
         let ask = |port: &u16| tokio::spawn(timeout(STATUS_TIMEOUT, json_at(*port, path)));
         let mut answers = Vec::new();
-        for question in Vec::from_iter(self.ports.iter().map(ask)) {
+        for question in self.ports.iter().map(ask).collect::<Vec<_>>() {
             answers.push(question.await.ok().and_then(Result::ok).flatten());
         }
         answers

@@ -127,7 +127,7 @@ mod tests {
         });
         // With its 8-byte header, the third frame is exactly one piece.
         for bytes in [0, PIECE_BYTES - 9, PIECE_BYTES - 8, PIECE_BYTES, 40 * PIECE_BYTES + 1, 1] {
-            let body = Vec::from_iter((0..=250).cycle().take(bytes));
+            let body: Vec<_> = (0..=250).cycle().take(bytes).collect();
             near.send(|to| frame::write(to, &[&body])).expect("a frame");
             assert!(near.receive(bytes).expect("its echo") == body, "{bytes} bytes");
         }

@@ -154,7 +154,7 @@ mod tests {
             states.iter().for_each(|state| persister.save(state, b"snapshot"));
             assert!(writes.try_recv().is_err(), "a save itself writes nothing");
             saves.wait_for_disk();
-            Vec::from_iter(writes.try_iter())
+            writes.try_iter().collect::<Vec<_>>()
         };
         assert_eq!(writes_for(&[b"1", b"2"]), [(Tail::whole(b"2"), Some(b"snapshot".to_vec()))]);
         assert_eq!(writes_for(&[b"3", b"4"]), [(Tail::whole(b"4"), None)]);

@@ -52,7 +52,7 @@ fn without_own_frames(report: &str) -> String {
     let (own_folder, _) = file!().split_once("src").unwrap_or_default();
     let own_place = format!(" at {own_folder}src/");
     let is_own = |line: &&str| line.contains(&own_place) && !line.trim().starts_with("at ");
-    Vec::from_iter(report.trim_end().lines().filter(|line| !is_own(line))).join("\n")
+    report.trim_end().lines().filter(|line| !is_own(line)).collect::<Vec<_>>().join("\n")
 }
 
 /// Opens the folder and the ports. It writes the data file last, so that a wrong command changes

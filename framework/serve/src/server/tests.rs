@@ -227,7 +227,8 @@ fn votes_twice(seed: u64, saving: Saving) -> bool {
 fn harmful_seeds(is_harmed: impl Fn(u64) -> bool + Sync) -> Vec<u64> {
     std::thread::scope(|scope| {
         let is_harmed = &is_harmed;
-        let runs = Vec::from_iter(SEEDS.map(|it| scope.spawn(move || is_harmed(it).then_some(it))));
+        let runs: Vec<_> =
+            SEEDS.map(|it| scope.spawn(move || is_harmed(it).then_some(it))).collect();
         runs.into_iter().filter_map(|run| run.join().expect("no panic")).collect()
     })
 }

@@ -37,13 +37,13 @@ fn each_server_has_the_fields_that_the_page_reads() {
     let types = include_str!("../../page/types.d.ts");
     let (_, interface) = types.split_once("interface Server {").expect("the page's type");
     let lines = interface.lines().take_while(|line| *line != "}");
-    let mut declared =
-        Vec::from_iter(lines.filter_map(|line| Some(line.split_once(':')?.0.trim())));
+    let mut declared: Vec<_> =
+        lines.filter_map(|line| Some(line.split_once(':')?.0.trim())).collect();
     declared.sort_unstable();
 
     let (cluster, _temporary) = start();
     let servers = servers(&cluster);
-    let mut sent = Vec::from_iter(servers[0].as_object().expect("a server").keys());
+    let mut sent: Vec<_> = servers[0].as_object().expect("a server").keys().collect();
     sent.sort_unstable();
     assert_eq!(sent, declared, "`/servers` on the left, page/types.d.ts on the right");
 }

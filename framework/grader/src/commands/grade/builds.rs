@@ -76,7 +76,8 @@ impl<'a> Builder<'a> {
         let folder = folder.display();
         let why = format!("none of the hidden tests in `{folder}` is selected");
         let with_points = hidden.iter().filter(|test| grading.test(test).is_some());
-        let parts = Vec::from_iter(BTreeSet::from_iter(with_points.map(|test| part_of(test))));
+        let parts: Vec<_> =
+            with_points.map(|test| part_of(test)).collect::<BTreeSet<_>>().into_iter().collect();
         let instead = if parts.is_empty() {
             format!("the same command, after you have given them points in {folder}/grading.toml")
         } else {

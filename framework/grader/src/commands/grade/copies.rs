@@ -101,7 +101,7 @@ mod tests {
         let project = Path::new(env!("CARGO_MANIFEST_DIR")).join("../..");
         let reference = Reference::read(&project);
         let remark = |name: &str, sources: &Sources| {
-            println!("{name}: {:?}", Vec::from_iter(reference.percents(sources)));
+            println!("{name}: {:?}", reference.percents(sources).collect::<Vec<_>>());
             reference.remark(sources)
         };
         let mut copy = sources_in(&project).expect("the reference").only(|krate| krate == "raft");

@@ -51,8 +51,12 @@ impl Folder<'_> {
             self.check_old_release(args, &grading)?;
         }
         let tests = select(&selection, &grading)?;
-        let parts =
-            Vec::from_iter(tests.iter().map(|it| part_of(it).to_owned()).collect::<BTreeSet<_>>());
+        let parts: Vec<_> = tests
+            .iter()
+            .map(|it| part_of(it).to_owned())
+            .collect::<BTreeSet<_>>()
+            .into_iter()
+            .collect();
         self.check_tests(&parts, &tests, &grading)?;
         if words.is_empty() {
             self.check_download(&parts)?;

@@ -96,9 +96,8 @@ impl Contents {
     pub(super) fn set_parts(&mut self, parts: &[String]) {
         let settings = self.settings();
         let new = format!("{PARTS}\"{}\"", parts.join(" "));
-        let mut lines = Vec::from_iter(
-            settings.lines().map(|it| if it.starts_with(PARTS) { &new } else { it }),
-        );
+        let mut lines: Vec<_> =
+            settings.lines().map(|it| if it.starts_with(PARTS) { &new } else { it }).collect();
         if !lines.contains(&new.as_str()) {
             lines.push(&new);
         }

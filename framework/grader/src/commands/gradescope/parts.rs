@@ -15,7 +15,7 @@ pub(super) fn with_hidden(
     let selected = select(&named, grading)?;
     let is_public =
         |test: &str| optional::has(test) || test_crates::main_tests().any(|it| it == test);
-    let hidden = Vec::from_iter(grading.test_names().filter(|test| !is_public(test)));
+    let hidden: Vec<_> = grading.test_names().filter(|test| !is_public(test)).collect();
     match (&grading.hidden, hidden.first()) {
         (None, None) => return Ok(named),
         (None, Some(test)) => {
@@ -37,7 +37,7 @@ pub(super) fn with_hidden(
     let is_needed = |tests: &[String], krate: &str| tests.iter().any(|it| grading.needs(it, krate));
     let is_due =
         student_crates::names().all(|it| !is_needed(&hidden, it) || is_needed(&selected, it));
-    let parts = BTreeSet::from_iter(hidden.iter().map(|test| part_of(test).to_owned()));
+    let parts: BTreeSet<_> = hidden.iter().map(|test| part_of(test).to_owned()).collect();
     if parts.len() == 1 && is_due {
         named.extend(parts);
         return Ok(named);
@@ -45,7 +45,7 @@ pub(super) fn with_hidden(
     let why = format!(
         "it is not clear which hidden parts go with {}; there are {}",
         named.join(" "),
-        Vec::from_iter(parts).join(", ")
+        parts.into_iter().collect::<Vec<_>>().join(", ")
     );
     Err(GradeError::usage(
         why,

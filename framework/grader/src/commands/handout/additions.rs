@@ -27,7 +27,7 @@ pub(super) fn find(
         .map_err(|error| GradeError::NotRead { path: root, why: error.to_string() })?;
     paths.retain(|path| !is_of_lab(path));
     let made = [manifests::NAME, GUIDE_FILE].map(str::to_owned);
-    let places = Vec::from_iter(framework.chain(made));
+    let places: Vec<_> = framework.chain(made).collect();
     let is_taken = |path: &&PathBuf| {
         record::is_bookkeeping(path) || places.iter().any(|place| path.starts_with(place))
     };

@@ -68,7 +68,7 @@ impl<'a> Changes<'a> {
     /// Includes the old files that `new` lacks. A leftover source file can break the build.
     fn different_files(&self) -> BTreeSet<PathBuf> {
         let Changes { new, folder, .. } = *self;
-        let mut paths = BTreeSet::from_iter(paths_below(new, new));
+        let mut paths: BTreeSet<_> = paths_below(new, new).into_iter().collect();
         paths.extend(self.old_record.paths().cloned());
         for place in files::framework().chain([STAGE_FILE.to_owned()]) {
             paths.extend(paths_below(folder, &folder.join(place)));

@@ -31,7 +31,7 @@ pub(super) fn check(project: &Path, folder: &Path, target: &Path) -> Result<u8, 
 
     if !interrupt::interrupted() {
         say!("check   with the reference in its place, every test passes");
-        let tests = Vec::from_iter(Grading::read_in_project(folder)?.test_names());
+        let tests: Vec<_> = Grading::read_in_project(folder)?.test_names().collect();
         let reference = extended::sources(project, extended::is_needed(project, &tests))?;
         reference.write(folder).map_err(GradeError::not_written(folder))?;
         let written = run_tests("reference", folder, target, Runs::all(ClockChoice::Virtual))?;

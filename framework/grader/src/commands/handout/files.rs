@@ -59,7 +59,7 @@ pub(super) fn write(project: &Path, folder: &Path, stage: &Stage) -> Result<usiz
     let public = stage::public_parts(project)?;
     let offered = &public | &optional::parts(|_| true);
     if let Some(unknown) = stage.parts.difference(&offered).next() {
-        let public = Vec::from_iter(offered.iter().cloned()).join(", ");
+        let public = offered.iter().cloned().collect::<Vec<_>>().join(", ");
         let why = format!("there is no public part `{unknown}`\n  there are the parts {public}");
         return Err(GradeError::usage(why, "./grade.sh handout --help"));
     }

@@ -30,7 +30,8 @@ pub(super) fn write_root(
         for (key, item) in keys.filter_map(|key| own?.get_key_value(key)) {
             workspace.insert_formatted(key, item.clone());
         }
-        workspace["default-members"] = value(Array::from_iter([crates, &["tests"]].concat()));
+        let tested: Array = crates.iter().copied().chain(["tests"]).collect();
+        workspace["default-members"] = value(tested);
     }
     write_bytes(manifest.to_string().as_bytes(), &folder.join(NAME))
 }

@@ -56,7 +56,7 @@ fn maximums(file: &Table) -> BTreeMap<String, i64> {
 fn other_changes(before: &Table, after: &Table, is_in_both: impl Fn(&str) -> bool) -> Vec<String> {
     let before = values(before, "");
     let after = values(after, "");
-    let is_named = |key: &str| match Vec::from_iter(key.split('.'))[..] {
+    let is_named = |key: &str| match key.split('.').collect::<Vec<_>>()[..] {
         ["part", _, "points"] => true,
         ["part", part, ..] => !is_in_both(part),
         _ => false,

@@ -15,7 +15,7 @@ use crate::support::text::number;
 pub(super) fn fill_in(folder: &Path, grading: &Grading, is_whole: bool) -> Result<(), GradeError> {
     let file = folder.join("README.md");
     let template = fs::read_to_string(&file).map_err(GradeError::not_written(&file))?;
-    let names = Vec::from_iter(grading.parts().map(|(name, _)| name.as_str()));
+    let names: Vec<_> = grading.parts().map(|(name, _)| name.as_str()).collect();
     let text = template.replace("{part}", example(&names, is_whole));
     // The template's links begin in `handout/`, so that they also work in a checkout.
     let text = text.replace("](../docs/", "](docs/");
@@ -38,13 +38,13 @@ fn table(grading: &Grading) -> String {
     let mut rows =
         vec!["| part | subject | crates | points | guide |\n|---|---|---|---|---|".to_owned()];
     for (name, part) in grading.parts() {
-        let tests = Vec::from_iter(grading.test_names().filter(|test| part_of(test) == name));
+        let tests: Vec<_> = grading.test_names().filter(|test| part_of(test) == name).collect();
         let points: f64 =
             tests.iter().filter_map(|name| grading.test(name)).map(|test| test.points).sum();
         let points = number(points);
         let is_run = |krate: &&str| tests.iter().any(|test| grading.can_run(test, krate));
         let crates = student_crates::names().filter(is_run).map(|krate| format!("`{krate}`"));
-        let crates = Vec::from_iter(crates).join(", ");
+        let crates = crates.collect::<Vec<_>>().join(", ");
         let title = part.title.replace('|', "\\|").replace('\n', " ");
         rows.push(format!("| {name} | {title} | {crates} | {points} | {} |", link_to_guide(name)));
     }

@@ -58,7 +58,7 @@ pub(super) fn run_tests(
     Runs { tests, clocks }: Runs,
 ) -> Result<Report, GradeError> {
     let flags = tests.as_deref().map(without_needless_optimisation).unwrap_or_default();
-    let flags = Vec::from_iter(flags.iter().map(String::as_str));
+    let flags: Vec<_> = flags.iter().map(String::as_str).collect();
     let battery = build(folder, &flags, false, Some(target))?;
     let mut grading = Grading::read_in_project(folder)?;
     // The skeletons fail under the virtual clock, and must be checked under the real one too.

@@ -92,8 +92,8 @@ pub(super) fn limit_battery(
     let is_run = |krate: &&str| {
         stage.is_whole || grading.test_names().any(|test| grading.can_run(&test, krate))
     };
-    let crates =
-        Vec::from_iter(student_crates::names().filter(|it| !unused.contains(it)).filter(is_run));
+    let crates: Vec<_> =
+        student_crates::names().filter(|it| !unused.contains(it)).filter(is_run).collect();
     let has_lab_5 = !grading.optional_parts().is_empty();
     manifests::limit_battery(folder, &crates, has_lab_5)?;
     write_bytes(binding::for_hand_out(&crates).as_bytes(), &folder.join(binding::FILE))?;

@@ -115,8 +115,8 @@ fn print_what_stays(source: &Path, new: &Path, folder: &Path, changes: &Changes<
              and doc tests need `--doc`; to avoid both, add the lines of a new hand-out's file to it"
         );
     }
-    let mut manifests =
-        Vec::from_iter(student_crates::names().map(|krate| Path::new(krate).join("Cargo.toml")));
+    let mut manifests: Vec<_> =
+        student_crates::names().map(|krate| Path::new(krate).join("Cargo.toml")).collect();
     manifests.retain(|path| {
         fs::read(new.join(path)).is_ok_and(|lab| fs::read(folder.join(path)).ok() != Some(lab))
     });

@@ -124,7 +124,7 @@ impl<'a> Hunt<'a> {
         let first = self.options.first_seed.wrapping_add(round * self.seeds_per_round);
         let failed = || self.results.iter().filter(|run| run.verdict.is_failure());
         let mut runs = Vec::new();
-        for test in BTreeSet::from_iter(failed().map(|run| &run.test)) {
+        for test in failed().map(|run| &run.test).collect::<BTreeSet<_>>() {
             for seed in (0..self.seed_count(test)).map(|number| first.wrapping_add(number)) {
                 let run = Run { test: test.clone(), clock: self.options.clock, seed };
                 let failure = failed().find(|it| it.run() == run).cloned();

@@ -115,7 +115,7 @@ impl Row {
         };
         let mut caught = BTreeSet::new();
         let mut panicked = BTreeSet::new();
-        let minor = Vec::from_iter(seen.iter().filter_map(RunReport::minor));
+        let minor: Vec<_> = seen.iter().filter_map(RunReport::minor).collect();
         let is_minor_allowed = candidate.may_have_minor_failures && shared_caps(&minor).len() <= 1;
         for run in seen {
             row.tests.entry(run.test.clone()).or_default().runs += 1;

@@ -26,8 +26,8 @@ pub(super) fn write(
     let data = json!({
         "points": report.score.points,
         "points_max": report.score.json_max(),
-        "causes": Vec::from_iter(report.causes().iter().map(cause_json)),
-        "failures": Vec::from_iter(failed.map(run_json)),
+        "causes": report.causes().iter().map(cause_json).collect::<Vec<_>>(),
+        "failures": failed.map(run_json).collect::<Vec<_>>(),
     });
     fs::create_dir_all(folder).map_err(GradeError::not_written(folder))?;
     files::write_json(&data, &folder.join(format!("{name}.json")))
@@ -49,8 +49,8 @@ fn cause_json(cause: &Cause<'_>) -> Value {
     json!({
         "title": cause.title(),
         "points": Cost::sum(&cause.costs),
-        "tests": Vec::from_iter(cause.costs.iter().map(name)),
-        "shared": Vec::from_iter(cause.costs.iter().filter(has_other_cause).map(name)),
+        "tests": cause.costs.iter().map(name).collect::<Vec<_>>(),
+        "shared": cause.costs.iter().filter(has_other_cause).map(name).collect::<Vec<_>>(),
         "example": cause.example.failure(),
     })
 }

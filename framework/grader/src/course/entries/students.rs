@@ -116,9 +116,8 @@ impl Course {
         notes::print(&entries, roster.as_ref(), named.is_some());
         let with_new_days = notes::with_new_days(&others, &graded);
         if let Some(roster) = &roster {
-            let earlier = BTreeMap::from_iter(
-                known.absent.iter().chain(&known.graded).map(|it| (&it.submission, it)),
-            );
+            let earlier: BTreeMap<_, _> =
+                known.absent.iter().chain(&known.graded).map(|it| (&it.submission, it)).collect();
             for entry in &mut entries {
                 let old = earlier.get(&entry.name).copied();
                 entry.statement =

@@ -142,7 +142,7 @@ fn share_lateness(team: &mut Team<'_>) {
         let partners = team.iter().filter(|it| is_stated(it) && it.group() == entry.group());
         let stated: BTreeSet<_> =
             partners.map(|it| (it.student.days_late, it.student.seconds_late)).collect();
-        if let [(days, seconds)] = Vec::from_iter(stated)[..]
+        if let [(days, seconds)] = stated.into_iter().collect::<Vec<_>>()[..]
             && !is_sender
             && !is_stated(entry)
         {

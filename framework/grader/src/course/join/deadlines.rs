@@ -72,7 +72,7 @@ impl Deadline {
             return roster.column_as_before(&heading).ok();
         }
         let reports = self.reports();
-        let parts = Vec::from_iter(part_names(&reports));
+        let parts: Vec<_> = part_names(&reports).into_iter().collect();
         gradebook::column(roster, None, &parts, &reports, &Offers::default()).ok()
     }
 
@@ -197,7 +197,7 @@ impl Term {
 
     fn notes_on_repeats(&self, headings: &Headings<'_>) -> Vec<String> {
         let mut notes = Vec::new();
-        let own = Vec::from_iter(headings.values().collect::<BTreeSet<_>>());
+        let own: Vec<_> = headings.values().collect::<BTreeSet<_>>().into_iter().collect();
         if !own.is_empty() {
             notes.push(format!(
                 "{} counts again, because its deadline has a column of its own",
@@ -209,7 +209,7 @@ impl Term {
             let twice = tests
                 .iter()
                 .filter(|test| !seen.insert((headings.get(&(number, part_of(test))), *test)));
-            let twice = Vec::from_iter(twice);
+            let twice: Vec<_> = twice.collect();
             if !twice.is_empty() {
                 notes.push(format!(
                     "{name} grades {} again; a submission there replaces the earlier one",

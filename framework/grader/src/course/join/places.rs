@@ -102,7 +102,7 @@ impl Place {
             }
         }
         let name = name.unwrap_or_else(|| {
-            names.take(&folder_name(&Vec::from_iter(parts(&sources[0])).join("-")))
+            names.take(&folder_name(&parts(&sources[0]).into_iter().collect::<Vec<_>>().join("-")))
         });
         Ok(Deadline {
             name,

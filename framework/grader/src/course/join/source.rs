@@ -105,7 +105,7 @@ pub(crate) fn latest<'a>(
     sources: impl IntoIterator<Item = &'a Source>,
     part: Part<'_>,
 ) -> Vec<&'a Source> {
-    let sources = Vec::from_iter(sources);
+    let sources: Vec<_> = sources.into_iter().collect();
     let is_latest =
         |one: &&Source| !sources.iter().any(|other| other.lineage.supersedes(&one.lineage, part));
     sources.iter().copied().filter(is_latest).collect()

@@ -192,7 +192,7 @@ impl Draft<'_> {
             !decision.is_excused() && !decision.is_dropped
         };
         let those = reports.iter().filter(|it| it.id().is_some_and(|id| ids.contains(id)));
-        let names = Vec::from_iter(those.filter(is_open).map(|it| &it.submission));
+        let names: Vec<_> = those.filter(is_open).map(|it| &it.submission).collect();
         if !names.is_empty() {
             let heading = target.column.shown();
             let excuse =

@@ -111,7 +111,7 @@ impl Draft<'_> {
         reports: &[Report],
     ) -> Result<Option<Target<'a>>, GradeError> {
         let remembered = fs::read_to_string(self.ledger.path(COLUMN)).ok();
-        let parts = Vec::from_iter(part_names(reports));
+        let parts: Vec<_> = part_names(reports).into_iter().collect();
         let column =
             gradebook::column(roster, remembered.as_deref(), &parts, reports, &self.books.offers);
         match column {
@@ -137,7 +137,7 @@ impl Draft<'_> {
     ) -> Result<Option<Target<'a>>, GradeError> {
         let file = self.ledger.path(SCALE);
         let target = scale::target(roster, column, &file)?;
-        let decided = Vec::from_iter(reports.iter().map(|it| self.decided(&it.without_runs())));
+        let decided: Vec<_> = reports.iter().map(|it| self.decided(&it.without_runs())).collect();
         let fit = scale::check_fit(target, &decided, &file, &self.closing.commands.decide());
         Ok(fit.map(|()| target).map_err(|todo| self.closing.todos.push(todo)).ok())
     }
@@ -182,7 +182,7 @@ pub(super) fn adopt_old_gradebook(
         Ok(heading) => roster.column_as_before(&heading),
         Err(_) => match roster.layout.grades.as_slice() {
             [only] => Ok(only),
-            _ => roster.column_for(&Vec::from_iter(part_names(before))),
+            _ => roster.column_for(&part_names(before).into_iter().collect::<Vec<_>>()),
         },
     };
     let Ok(column) = column else { return Ok(()) };

@@ -59,7 +59,9 @@ pub(crate) fn edits_in(folder: &Path, reports: &[Report]) -> Vec<String> {
         };
         let place = match rows {
             Some(rows) if rows.is_empty() => return None,
-            Some(rows) => format!(", in the rows of {}", some_of(&Vec::from_iter(rows))),
+            Some(rows) => {
+                format!(", in the rows of {}", some_of(&rows.into_iter().collect::<Vec<_>>()))
+            }
             None => String::new(),
         };
         Some(format!("`{}` differs from what the grader writes{place}", path.display()))

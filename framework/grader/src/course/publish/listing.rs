@@ -119,7 +119,7 @@ pub(super) fn unequal_teams(reports: &[Report]) -> Vec<String> {
         }
     }
     let sentence = |team: Vec<(&String, String)>| {
-        let grades = Vec::from_iter(team.iter().map(|(name, grade)| format!("{name} {grade}")));
+        let grades: Vec<_> = team.iter().map(|(name, grade)| format!("{name} {grade}")).collect();
         format!("partners with one upload have different grades: {}", grades.join(", "))
     };
     teams

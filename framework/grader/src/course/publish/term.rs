@@ -80,7 +80,7 @@ impl Draft<'_> {
     ) -> Result<Vec<Report>, GradeError> {
         let exports = self.exports(term, roster, is_named)?;
         let assignments = assignments(term, roster)?;
-        let misfits = Vec::from_iter(assignments.iter().map(|it| self.misfit(it)));
+        let misfits: Vec<_> = assignments.iter().map(|it| self.misfit(it)).collect();
         for (assignment, _) in assignments.iter().zip(&misfits).filter(|(_, it)| it.is_none()) {
             self.see(&exports, assignment.target.column);
             let reports = assignment.reports_behind(&self.books.exports)?;

@@ -338,7 +338,7 @@ impl Grading {
         let is_unnamed = |name: &&String| {
             self.test(name).is_none() && self.file.part.contains_key(part_of(name))
         };
-        let tests = Vec::from_iter(listed.iter().filter(is_unnamed));
+        let tests: Vec<_> = listed.iter().filter(is_unnamed).collect();
         if tests.is_empty() {
             return None;
         }

@@ -223,7 +223,7 @@ impl Decisions {
     pub(crate) fn unknown_columns(&self) -> BTreeSet<String> {
         let headings = |is_applied| {
             let rows = self.rows.iter().filter(|row| row.is_applied == is_applied);
-            BTreeSet::from_iter(rows.flat_map(|row| row.others.keys()).map(|it| shown(it)))
+            rows.flat_map(|row| row.others.keys()).map(|it| shown(it)).collect::<BTreeSet<_>>()
         };
         &headings(false) - &headings(true)
     }
@@ -273,7 +273,7 @@ impl Decisions {
     /// Combines all rows about `wanted` into one decision. A grade that was adopted from the
     /// learning platform overrules the other rows.
     pub(crate) fn about(&self, wanted: &Subject) -> Decision {
-        let mut rows = Vec::from_iter(self.rows.iter().filter(|row| is_about(row, wanted)));
+        let mut rows: Vec<_> = self.rows.iter().filter(|row| is_about(row, wanted)).collect();
         rows.sort_by_key(|row| row.is_adopted());
         rows.iter().fold(Decision::default(), |all, row| all.and(&row.decision))
     }

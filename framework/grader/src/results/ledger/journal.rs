@@ -116,7 +116,7 @@ impl Journal {
         sync: &mut impl FnMut(&Path) -> io::Result<()>,
     ) -> io::Result<()> {
         let ends = self.moves.iter().flat_map(|(from, to)| [from, to]);
-        let above = BTreeSet::from_iter(ends.flat_map(|end| Path::new(end).ancestors().skip(1)));
+        let above: BTreeSet<_> = ends.flat_map(|end| Path::new(end).ancestors().skip(1)).collect();
         let paths = above.into_iter().map(|name| folder.join(name));
         paths.filter(|path| path.is_dir()).try_for_each(|path| sync(&path))
     }

@@ -24,7 +24,7 @@ impl Similarities {
     /// The file for these reports. `None` if none of them has a remark.
     pub(crate) fn bytes_of<'a>(reports: impl Iterator<Item = &'a Report>) -> Option<Vec<u8>> {
         let remark = |report: &Report| report.sources.clone().zip(report.similarity.clone());
-        let remarks = BTreeMap::from_iter(reports.filter_map(remark));
+        let remarks: BTreeMap<_, _> = reports.filter_map(remark).collect();
         (!remarks.is_empty()).then(|| stored::bytes(&Similarities { remarks }))
     }
 

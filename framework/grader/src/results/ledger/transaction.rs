@@ -226,7 +226,7 @@ impl Transaction {
         if depth == 0 || !old.is_dir() || !new.is_dir() {
             names.push(name);
         } else if !have_same_content(&old, &new, &["class.html"]) {
-            for inner in BTreeSet::from_iter(names_in(&old).into_iter().chain(names_in(&new))) {
+            for inner in names_in(&old).into_iter().chain(names_in(&new)).collect::<BTreeSet<_>>() {
                 self.list(format!("{name}/{inner}"), depth - 1, names);
             }
         }

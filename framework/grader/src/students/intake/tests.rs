@@ -52,7 +52,7 @@ fn a_converted_archive_counts_as_its_original_until_that_changes() {
         let script = format!("mkdir $to && tar cf $to/a.7z.tar lab && touch -t {time} $to/a.7z");
         let place = make("class", &script, project.path());
         let items = Item::all_in(&place.path().join("made/class")).expect("a folder");
-        assert_eq!(Vec::from_iter(items.iter().map(|item| &item.name)), expected);
+        assert_eq!(items.iter().map(|item| &item.name).collect::<Vec<_>>(), expected);
     }
 }
 

@@ -71,8 +71,8 @@ impl Roster {
     pub(crate) fn certain_column_for(&self, parts: &[&str]) -> Result<&GradeColumn, String> {
         let column = self.column_for(parts)?;
         let title = folded(&column.title);
-        let words =
-            Vec::from_iter(title.split(|it: char| !it.is_alphabetic()).filter(|it| it.len() > 1));
+        let words: Vec<_> =
+            title.split(|it: char| !it.is_alphabetic()).filter(|it| it.len() > 1).collect();
         let is_of_lab = words.is_empty()
             || words.iter().any(|word| LAB_WORDS.iter().any(|it| word.starts_with(it)));
         let has_only_these = parts_in(column).iter().all(|part| parts.contains(&&**part));

@@ -124,7 +124,8 @@ fn share_in_teams(members: &[Member], matches: &mut [Match]) {
         }
     }
     for (member, found) in members.iter().zip(matches).filter(|(_, it)| it.sure().is_none()) {
-        match uploads.get(&folded(&member.team)).map(Vec::from_iter).as_deref() {
+        let by_team = uploads.get(&folded(&member.team));
+        match by_team.map(|found| found.iter().collect::<Vec<_>>()).as_deref() {
             None | Some([]) => {}
             Some([only]) => *found = Match::Sure(**only),
             Some(several) => *found = Match::Suggested(several.iter().map(|at| **at).collect()),

@@ -25,7 +25,7 @@ impl Game {
 
     #[track_caller]
     fn assert_same(&self, folder: &str, found: &[String], expected: impl Iterator<Item = String>) {
-        assert_eq!(found, Vec::from_iter(expected), "{folder} after\n{}", self.story);
+        assert_eq!(found, expected.collect::<Vec<_>>(), "{folder} after\n{}", self.story);
     }
 
     fn read(&self, folder: &str, file: &str) -> String {
@@ -41,7 +41,7 @@ impl Game {
         let summary = serde_json::from_str(&self.read(folder, "summary.json")).expect("JSON");
         let cells = |table: Value, field: &str| {
             let lines = table["submissions"].as_array().expect("lines");
-            Vec::from_iter(lines.iter().map(|it| text(&it[field])))
+            lines.iter().map(|it| text(&it[field])).collect::<Vec<_>>()
         };
         self.assert_same(folder, &cells(summary, "points_final"), points());
         let page = cells(data(&self.read(folder, "class.html")), "points");
@@ -54,7 +54,7 @@ impl Game {
             self.class.lab.columns(&format!("{folder}/decisions.csv"), &Decision::HEADINGS);
         rows.sort();
         let decided = book.decisions.iter().zip(NAMES).flat_map(|(it, name)| it.rows(name));
-        let decided = BTreeSet::from_iter(decided.map(|row| row.join(" ")));
+        let decided: BTreeSet<_> = decided.map(|row| row.join(" ")).collect();
         self.assert_same(folder, &rows, decided.into_iter());
     }
 

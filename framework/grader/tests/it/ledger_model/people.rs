@@ -33,7 +33,7 @@ impl Game {
             .flat_map(|(it, name)| it.rows(name))
             .map(|row| row.join(","));
         let table =
-            format!("{}\n{}", Decision::HEADINGS.join(","), Vec::from_iter(rows).join("\n"));
+            format!("{}\n{}", Decision::HEADINGS.join(","), rows.collect::<Vec<_>>().join("\n"));
         self.add_to_story(&format!("decide {folder}\n{table}"), self.class.decide(folder, &table))
             .err
     }
