@@ -251,7 +251,7 @@ fn check_quotes(rows: &[Row], text: &str) -> Result<(), LineError> {
     for (at, row) in rows.iter().enumerate() {
         let end = rows.get(at + 1).map_or(lines.len(), |next| next.line - 1);
         let source = lines[row.line - 1..end].concat();
-        let is_quoted = |cell: &str| source.contains(&format!("\"{}\"", cell.replace('"', "\"\"")));
+        let mut rest = source.as_str();
         for cell in &row.cells {
             let why = if cell.starts_with(' ') && cell.trim_start().starts_with('"') {
                 "a quote follows a blank; remove the blank"
@@ -260,9 +260,12 @@ fn check_quotes(rows: &[Row], text: &str) -> Result<(), LineError> {
             } else {
                 continue;
             };
-            if !is_quoted(cell) {
+            // Such a cell is right only if the file has it in quotes.
+            let quoted = format!("\"{}\"", cell.replace('"', "\"\""));
+            let Some((_, after)) = rest.split_once(&quoted) else {
                 return Err(LineError(row.line, why.to_owned()));
-            }
+            };
+            rest = after;
         }
     }
     Ok(())
