@@ -60,3 +60,21 @@ pub(super) fn kind(kind: FileType) -> Kind {
         Kind::Special
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_folder_may_be_deep_only_up_to_the_limit() {
+        let walk_with = |inner: &str| {
+            let folder = tempfile::tempdir().expect("a folder");
+            fs::create_dir_all(folder.path().join(inner)).expect("folders");
+            walk(folder.path(), "", &mut Contents::default())
+        };
+        let deepest = "a/".repeat(DEPTH_MAX);
+        assert!(walk_with(&deepest).is_ok());
+        assert!(matches!(walk_with(&format!("{deepest}a")), Err(Refusal::TooDeep { .. })));
+        assert!(walk_with(&format!("target/{deepest}")).is_ok(), "the walk skips `target`");
+    }
+}
