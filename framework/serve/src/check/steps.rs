@@ -29,10 +29,10 @@ pub(crate) async fn run(cluster: Arc<Cluster>, args: &ClusterArgs) -> Result<(),
         clients.spawn(CheckClient::new(number, &record, &cluster.ports).work());
     }
     let mut faults = Faults::new(&cluster, &record, seed);
-    let mut course = faults.run(args.kills).await;
+    let mut result = faults.run(args.kills).await;
     clients.shutdown().await;
-    if course.is_ok() {
-        course = read_all_keys(&cluster, &record).await;
+    if result.is_ok() {
+        result = read_all_keys(&cluster, &record).await;
     }
 
     let history = record.history.lock();
@@ -44,7 +44,7 @@ pub(crate) async fn run(cluster: Arc<Cluster>, args: &ClusterArgs) -> Result<(),
         faults.cut_count,
         operations.len() - answer_count,
     ));
-    let conclusion = conclude(course, verdict::judge(operations));
+    let conclusion = conclude(result, verdict::judge(operations));
     let Some(file) = &args.json else { return conclusion };
     let wrong = WrongAppends::find(operations);
     let counts = json!({
@@ -78,11 +78,11 @@ async fn read_all_keys(cluster: &Cluster, record: &Arc<ClientHistory>) -> Result
 }
 
 /// Combines the two results. A check passes only if it ran to its end, and its history is correct.
-fn conclude(course: Result<(), Error>, verdict: Result<(), Error>) -> Result<(), Error> {
+fn conclude(result: Result<(), Error>, verdict: Result<(), Error>) -> Result<(), Error> {
     // The error of a server that has exited already includes advice.
-    let needs_advice = !matches!(course, Err(Error::ServerEnded(_)));
+    let needs_advice = !matches!(result, Err(Error::ServerEnded(_)));
     let mut failures = Vec::new();
-    match course {
+    match result {
         Ok(()) => {}
         Err(Error::ServerEnded(text) | Error::CheckFailed(text)) => failures.push(text),
         Err(machine_error) => return Err(machine_error),
