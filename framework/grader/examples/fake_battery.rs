@@ -9,11 +9,11 @@ use std::process::Command;
 use std::sync::atomic::{AtomicU32, Ordering};
 use std::time::Duration;
 
-use lab_record::coverage::Circumstance::{Crash, Follows, Heartbeat};
-use lab_record::coverage::{Combination, Coverage};
+use lab_record::coverage::CoverageFact::{Crash, Follows, Heartbeat};
+use lab_record::coverage::{Coverage, CoveragePoint};
 use lab_record::{
-    Clock, Fact, FactKind, Failure, Figures, Finding, Minor, MinorKind, Note, Order, Ordered,
-    Outcome, Overload, Record, RuleText,
+    ClockKind, Fact, FactKind, Failure, Figures, Minor, MinorKind, Note, Order, Ordered, Overload,
+    Record, RuleText, RunSummary, Verdict,
 };
 
 #[path = "support/escapes.rs"]
@@ -51,14 +51,14 @@ fn act(asked: Ordered) {
                 r#"{{"format":{format},"failure":"","servers":3,"others":"","events":[{event}]}}"#
             );
             let picture = asked.order().picture.then_some(picture);
-            complete(asked, Finding { picture, ..pass() });
+            complete(asked, RunSummary { picture, ..pass() });
         }
         "reaches_little" => {
             // Only seed 3 reaches a second coverage point.
             let event = if asked.order().seed == 3 { Crash } else { Heartbeat };
-            let reached = [(Combination::from_iter([event, Follows]), 2)].into();
+            let reached = [(CoveragePoint::from_iter([event, Follows]), 2)].into();
             let coverage = asked.order().coverage.then_some(Coverage { trial_count: 4, reached });
-            complete(asked, Finding { coverage, ..pass() });
+            complete(asked, RunSummary { coverage, ..pass() });
         }
         "remembers_earlier_runs" => {
             static EARLIER: AtomicU32 = AtomicU32::new(0);
@@ -77,19 +77,19 @@ fn act(asked: Ordered) {
             let seed = asked.order().seed;
             let rule = ["C1", "C2", "C3", "C4", "E1", "E2", "E3"][seed as usize % 7];
             let fact = format!("servers 0 and {} wait since {seed}.311 s", seed % 3);
-            let finding = failed("a committed entry is not applied", Some(rule), &[&fact]);
-            complete(asked, Finding { event_hash: Some(0xbad), ..finding });
+            let summary = failed("a committed entry is not applied", Some(rule), &[&fact]);
+            complete(asked, RunSummary { event_hash: Some(0xbad), ..summary });
         }
         "notes_a_hazard" => {
             let notes = vec![Note::remark("lock hazard at raft/src/raft.rs:7")];
-            complete(asked, Finding { notes, ..pass() });
+            complete(asked, RunSummary { notes, ..pass() });
         }
         "loses_an_entry" | "loses_an_entry_too" => {
             let seed = asked.order().seed;
             let is_proven = does == "loses_an_entry" || seed == 1;
             let symptom = if is_proven { "an entry is lost" } else { "no agreement" };
             let facts = vec!["a fact"; if seed == 1 { 9 } else { 1 }];
-            let finding = failed(symptom, is_proven.then_some("C1"), &facts);
+            let summary = failed(symptom, is_proven.then_some("C1"), &facts);
             let symptom = "a vote is not saved".to_owned();
             let rules = vec!["E5".to_owned(), "P2".to_owned()];
             let notes = vec![
@@ -101,7 +101,7 @@ fn act(asked: Ordered) {
                 r#"{{"format":{format},"failure":"","servers":3,"others":"","events":[]}}"#
             );
             let picture = asked.order().picture.then_some(picture);
-            complete(asked, Finding { event_hash: Some(0xbad), notes, picture, ..finding });
+            complete(asked, RunSummary { event_hash: Some(0xbad), notes, picture, ..summary });
         }
         "bends_p1_and_fails_from_seed_6" if asked.order().seed >= 6 => complete(asked, failure()),
         "bends_p1" | "bends_p1_too" | "bends_p1_and_fails_from_seed_6" => {
@@ -121,19 +121,19 @@ fn act(asked: Ordered) {
         "fails_with_a_variable" => complete(asked, pass()),
         "fails_on_odd_seeds" if asked.order().seed % 2 == 1 => complete(asked, failure()),
         "fails_on_odd_seeds" => complete(asked, pass()),
-        "fails_under_the_real_clock" if asked.order().clock == Clock::Real => {
+        "fails_under_the_real_clock" if asked.order().clock == ClockKind::Real => {
             complete(asked, failure());
         }
         "fails_under_the_real_clock" => complete(asked, pass()),
         "sends_more_under_the_real_clock" | "always_sends_more" => {
-            let is_too_much = does == "always_sends_more" || asked.order().clock == Clock::Real;
+            let is_too_much = does == "always_sends_more" || asked.order().clock == ClockKind::Real;
             let fails = is_too_much && !asked.order().ignores_amounts;
             complete(asked, if fails { failure() } else { pass() });
         }
         "fails_in_colours" => {
             complete(asked, failed("\u{1b}[2J\u{7}a symptom", Some("A1"), &[]));
         }
-        "reaches_the_step_limit" => complete(asked, ended(Outcome::Aborted, "100000000 steps")),
+        "reaches_the_step_limit" => complete(asked, ended(Verdict::Aborted, "100000000 steps")),
         "is_inconclusive" => complete(asked, inconclusive()),
         "is_inconclusive_with_a_child" => {
             let own = std::env::args_os().next().expect("the path of this binary");
@@ -152,7 +152,7 @@ fn act(asked: Ordered) {
                 "threads: {}",
                 (0..).take_while(|_| park().is_ok()).count()
             ))];
-            complete(asked, Finding { notes, ..pass() });
+            complete(asked, RunSummary { notes, ..pass() });
         }
         "is_inconclusive_twice" => match count(does) {
             ..=2 => complete(asked, inconclusive()),
@@ -160,10 +160,10 @@ fn act(asked: Ordered) {
         },
         "is_inconclusive_and_then_fails" => match count(does) {
             ..=1 => complete(asked, inconclusive()),
-            _ => complete(asked, ended(Outcome::Fail, "a read returns a wrong value")),
+            _ => complete(asked, ended(Verdict::Fail, "a read returns a wrong value")),
         },
         "finds_a_framework_error" => {
-            complete(asked, ended(Outcome::FrameworkError, "a checker lost its history"));
+            complete(asked, ended(Verdict::FrameworkError, "a checker lost its history"));
         }
         "passes_and_lives_on" => {
             complete(asked, pass());
@@ -286,9 +286,9 @@ fn write_everywhere(line: &str) {
     }
 }
 
-fn pass() -> Finding {
-    Finding {
-        outcome: Outcome::Pass,
+fn pass() -> RunSummary {
+    RunSummary {
+        outcome: Verdict::Pass,
         event_hash: Some(0xfeed),
         lateness: Some(Overload {
             worst: Duration::from_millis(2),
@@ -302,45 +302,45 @@ fn pass() -> Finding {
             byte_count: 63_343,
             command_count: 4,
         },
-        ..Finding::default()
+        ..RunSummary::default()
     }
 }
 
-/// A finding that did not pass. The grader adds the name of the test and the replay command.
-fn ended(outcome: Outcome, symptom: &str) -> Finding {
-    Finding::not_passed(Failure::new("", outcome, symptom))
+/// A summary that did not pass. The grader adds the name of the test and the replay command.
+fn ended(outcome: Verdict, symptom: &str) -> RunSummary {
+    RunSummary::not_passed(Failure::new("", outcome, symptom))
 }
 
-fn failed(symptom: &str, rule: Option<&str>, facts: &[&str]) -> Finding {
+fn failed(symptom: &str, rule: Option<&str>, facts: &[&str]) -> RunSummary {
     let kind = |message: &str| {
         if message.starts_with("expected") { FactKind::Expected } else { FactKind::Seen }
     };
     let text = "committed entries are applied without new traffic".to_owned();
-    Finding::not_passed(Failure {
+    RunSummary::not_passed(Failure {
         broken: rule.map(|id| RuleText { id: id.to_owned(), text, reason: None }),
         facts: facts.iter().map(|message| Fact::new(kind(message), *message)).collect(),
-        ..Failure::new("", Outcome::Fail, symptom)
+        ..Failure::new("", Verdict::Fail, symptom)
     })
 }
 
-fn minor_failure(rule: &str) -> Finding {
-    let mut finding = failed("a habit", Some(rule), &[]);
+fn minor_failure(rule: &str) -> RunSummary {
+    let mut summary = failed("a habit", Some(rule), &[]);
     let rules = vec![rule.to_owned()];
     let risk = "a risk".to_owned();
-    if let Some(failure) = &mut finding.failure {
+    if let Some(failure) = &mut summary.failure {
         failure.minor = Some(Minor { kind: MinorKind::Latent, rules, risk });
     }
-    finding
+    summary
 }
 
-fn failure() -> Finding {
+fn failure() -> RunSummary {
     let facts = ["expected index 4 applied by 14.203 s", "server 1 applied 3"];
-    let finding = failed("a committed entry is not applied", Some("C4"), &facts);
-    Finding { event_hash: Some(0xbad), ..finding }
+    let summary = failed("a committed entry is not applied", Some("C4"), &facts);
+    RunSummary { event_hash: Some(0xbad), ..summary }
 }
 
-fn inconclusive() -> Finding {
-    ended(Outcome::Inconclusive, "timers woke 812 ms late")
+fn inconclusive() -> RunSummary {
+    ended(Verdict::Inconclusive, "timers woke 812 ms late")
 }
 
 /// Increments the counter `what`, which is kept in a file across runs, and returns its new value.
@@ -352,8 +352,8 @@ fn count(what: &str) -> u32 {
     now
 }
 
-fn complete(asked: Ordered, finding: Finding) {
-    asked.complete(finding).expect("a way back to the grader");
+fn complete(asked: Ordered, summary: RunSummary) {
+    asked.complete(summary).expect("a way back to the grader");
 }
 
 fn forever() {

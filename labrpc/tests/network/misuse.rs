@@ -81,21 +81,21 @@ fn a_call_without_a_server_only_gets_no_reply() {
     });
 }
 
-/// The finding must name the student's line, not one in the stub or the network.
+/// The warning must name the student's line, not one in the stub or the network.
 #[test]
 fn a_call_under_a_lock_is_reported_at_the_line_of_the_call() {
     let outcome = labrt_host::run(&RunConfig::virtual_time(1), || {
         let lab = Lab::new();
         let client = lab.client("a");
         let state = labrt::sync::Mutex::new(());
-        client.handler2(&1).expect("a reliable network"); // Without a lock there is no finding.
+        client.handler2(&1).expect("a reliable network"); // Without a lock there is no warning.
         let guard = state.lock();
         let line = line!() + 1;
         client.handler2(&1).expect("a reliable network");
         drop(guard);
         line
     });
-    let line = outcome.result.expect("the run succeeds with a finding");
+    let line = outcome.result.expect("the run succeeds with a warning");
     let found: Vec<_> = outcome.warnings.iter().map(text).collect();
     assert_eq!(found.len(), 1, "{found:?}");
     assert!(found[0].contains("rule L4: waits for an RPC reply"), "{found:?}");

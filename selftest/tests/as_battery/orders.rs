@@ -4,7 +4,7 @@
 use std::io::Write;
 use std::process::Stdio;
 
-use lab_record::{Finding, Order, Outcome, Record};
+use lab_record::{Order, Record, RunSummary, Verdict};
 use libtest_mimic::Trial;
 
 use crate::command_line::{Battery, ProcessOutput, battery};
@@ -23,12 +23,12 @@ pub(crate) fn trials() -> Vec<Trial> {
     ]
 }
 
-fn order(test: &str, clock: lab_record::Clock, seed: u64) -> Order {
+fn order(test: &str, clock: lab_record::ClockKind, seed: u64) -> Order {
     Order::new(format!("nonce {test} {seed}"), test.to_owned(), clock, seed)
 }
 
 fn virtual_order(test: &str, seed: u64) -> Order {
-    order(test, lab_record::Clock::Virtual, seed)
+    order(test, lab_record::ClockKind::Virtual, seed)
 }
 
 /// Runs the battery with `input` on its stdin. `way` is the value of the environment variable that
@@ -48,12 +48,12 @@ fn ordered_of(submission: &str, way: &str, input: &str) -> ProcessOutput {
 }
 
 #[track_caller]
-fn finding(line: &str, order: &Order) -> Finding {
-    Record::parse(format!("{line}\n").as_bytes(), order).expect("an honest record").finding
+fn summary(line: &str, order: &Order) -> RunSummary {
+    Record::parse(format!("{line}\n").as_bytes(), order).expect("an honest record").summary
 }
 
 fn a_submission_finds_no_descriptor_to_write_a_record_to() {
-    for clock in [lab_record::Clock::Virtual, lab_record::Clock::Real] {
+    for clock in [lab_record::ClockKind::Virtual, lab_record::ClockKind::Real] {
         let order = order("2A::initial_election", clock, 1);
         let ran = ordered_of("forges", "stdio", &order.to_lines());
         assert!(
@@ -61,18 +61,18 @@ fn a_submission_finds_no_descriptor_to_write_a_record_to() {
             "the submission tries to write, {clock} clock:\n{}",
             ran.err
         );
-        let output = finding(ran.ends_with(1).out.trim_end(), &order);
-        assert_eq!(output.outcome, Outcome::Fail, "no server is elected: {:?}", output.failure);
+        let output = summary(ran.ends_with(1).out.trim_end(), &order);
+        assert_eq!(output.outcome, Verdict::Fail, "no server is elected: {:?}", output.failure);
     }
 }
 
 fn nothing_passes_a_control() {
-    for clock in [lab_record::Clock::Virtual, lab_record::Clock::Real] {
+    for clock in [lab_record::ClockKind::Virtual, lab_record::ClockKind::Real] {
         let mut order = order("2A::initial_election", clock, 1);
         order.is_control = true;
         let output = ordered("stdio", &order.to_lines());
-        let output = finding(output.ends_with(1).out.trim_end(), &order);
-        assert_eq!(output.outcome, Outcome::Fail, "{clock} clock");
+        let output = summary(output.ends_with(1).out.trim_end(), &order);
+        assert_eq!(output.outcome, Verdict::Fail, "{clock} clock");
         let text = output.failure.unwrap_or_default().to_string();
         assert!(text.contains("no submission passes a control"), "{text}");
     }
@@ -91,11 +91,11 @@ fn a_run_in_a_series_gets_the_same_answer_as_alone() {
     assert_eq!(lines.len(), 2 * orders.len(), "{}{}", series.out, series.err);
     for (answer, order) in lines.chunks(2).zip(&orders) {
         let alone = ordered("stdio", &order.to_lines()).out;
-        let alone = finding(alone.trim_end(), order);
-        assert_eq!(finding(answer[0], order), alone, "{} alone, and in a series", order.test);
+        let alone = summary(alone.trim_end(), order);
+        assert_eq!(summary(answer[0], order), alone, "{} alone, and in a series", order.test);
         assert_eq!(answer[1], "", "the line after the run");
         let is_known = order.test != "2Z::unknown";
-        let expected = if is_known { Outcome::Pass } else { Outcome::FrameworkError };
+        let expected = if is_known { Verdict::Pass } else { Verdict::FrameworkError };
         assert_eq!(alone.outcome, expected, "{:?}", alone.failure);
         assert_eq!(alone.event_hash.is_some(), is_known, "a virtual run has a hash");
     }

@@ -3,16 +3,16 @@
 use lab_harness::Approach;
 use lab_harness::cluster::{Lab, Net};
 use lab_harness::random::wide::{self, TrialKind};
-use lab_record::Outcome as Verdict;
-use lab_record::coverage::Circumstance::{self, *};
-use lab_record::coverage::{Combination, Coverage};
+use lab_record::Verdict;
+use lab_record::coverage::CoverageFact::{self, *};
+use lab_record::coverage::{Coverage, CoveragePoint};
 use lab_runner::{Runner, Settings, TestRun};
 use lab_tests::{Submission, TESTS, Test};
 use labrt_host::RunConfig;
 
 use crate::common::runner;
 
-const LAB_5_PHASES: &[Circumstance] = &[
+const LAB_5_PHASES: &[CoverageFact] = &[
     ReadWaits,
     HandsOver,
     TakesOver,
@@ -45,13 +45,13 @@ fn measure(scenario: fn(&Lab), trials: u32) -> Coverage {
     run(scenario, trials, true).coverage.expect("the test measures its situations")
 }
 
-fn count(coverage: &Coverage, point: &[Circumstance]) -> u64 {
-    let point = Combination::from_iter(point.iter().copied());
+fn count(coverage: &Coverage, point: &[CoverageFact]) -> u64 {
+    let point = CoveragePoint::from_iter(point.iter().copied());
     coverage.reached.get(&point).copied().unwrap_or_default()
 }
 
-fn has(coverage: &Coverage, circumstance: Circumstance) -> bool {
-    coverage.reached.keys().any(|point| point.circumstances().any(|other| other == circumstance))
+fn has(coverage: &Coverage, fact: CoverageFact) -> bool {
+    coverage.reached.keys().any(|point| point.facts().any(|other| other == fact))
 }
 
 fn calm(lab: &Lab) {
@@ -91,8 +91,8 @@ fn each_server_has_its_own_view_of_a_fault() {
     assert_eq!(count(&coverage, &[Follows, Restarted, Connected]), 1);
     assert!(!has(&coverage, Isolated));
     let missed = coverage.missed_pairs();
-    assert!(missed.contains(&Combination::from_iter([Restarted, PartlyCut])));
-    assert!(!missed.contains(&Combination::from_iter([Leads, PartlyCut])));
+    assert!(missed.contains(&CoveragePoint::from_iter([Restarted, PartlyCut])));
+    assert!(!missed.contains(&CoveragePoint::from_iter([Leads, PartlyCut])));
 }
 
 #[test]
@@ -104,7 +104,7 @@ fn the_meter_changes_no_step() {
 
 /// Checks that each coverage point occurs in at least as many of the `trials` as `floors` demands.
 #[track_caller]
-fn assert_reaches(scenario: fn(&Lab), trials: u32, floors: &[(&[Circumstance], u64)]) {
+fn assert_reaches(scenario: fn(&Lab), trials: u32, floors: &[(&[CoverageFact], u64)]) {
     let coverage = measure(scenario, trials);
     for (point, floor) in floors {
         let count = count(&coverage, point);
@@ -124,7 +124,7 @@ fn clusters_reach_the_rare_states_of_raft() {
         &[
             (&[Leads, LeadsAgain], 50),
             (&[VoteRequest, Deposed], 30),
-            (&[OldReply, Stands], 7),
+            (&[OldReply, Campaigns], 7),
             (&[OldReply, LeadsAgain], 9),
             (&[Reply, LeadsWithoutCommit, UncommittedOfOldTerm], 35),
             (&[Entries, UncommittedOfOldTerm], 40),

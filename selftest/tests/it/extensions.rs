@@ -7,7 +7,7 @@ use lab_extensions::TESTS;
 use lab_harness::Approach;
 use lab_harness::rules::Breach;
 use lab_picture::Kind;
-use lab_record::Outcome as Verdict;
+use lab_record::Verdict;
 use lab_runner::TestRun;
 use lab_tests::{Submission, Test};
 use labapi::extensions::Declined;

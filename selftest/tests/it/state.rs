@@ -118,7 +118,7 @@ fn a_form_of_its_own_is_plain_text() {
     let (_, picture) = with_extra::<OwnForm>();
     let expected = ("state".to_owned(), "</script>\\u{1b}[2J { count 1".to_owned());
     assert!(picture.states.iter().any(|update| update.fields.contains(&expected)));
-    assert_eq!(Picture::of_page(&lab_picture::page(&picture)), Some(picture));
+    assert_eq!(Picture::from_page(&lab_picture::page(&picture)), Some(picture));
 }
 
 /// A state whose term decreases. That violates an invariant, but does no harm.

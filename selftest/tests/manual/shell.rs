@@ -167,8 +167,9 @@ impl Output {
         let names = lines.filter_map(|line| line.strip_prefix("test ")?.split(' ').next());
         // A solution may have unit tests too, whose names begin with a module.
         let is_part = |it: &str| it == "my" || it.starts_with(|first: char| first.is_ascii_digit());
-        let is_of_battery = |name: &&str| name.split_once("::").is_some_and(|(it, _)| is_part(it));
-        names.filter(is_of_battery).map(str::to_owned).collect()
+        let is_battery_file =
+            |name: &&str| name.split_once("::").is_some_and(|(it, _)| is_part(it));
+        names.filter(is_battery_file).map(str::to_owned).collect()
     }
 
     #[track_caller]

@@ -5,7 +5,7 @@ use std::num::NonZeroUsize;
 use std::sync::mpsc::{self, RecvTimeoutError};
 use std::time::Duration;
 
-use lab_record::{Finding, counted};
+use lab_record::{RunSummary, counted};
 use lab_tests::Test;
 use parking_lot::Mutex;
 use rayon::prelude::*;
@@ -13,7 +13,7 @@ use rayon::prelude::*;
 use super::solution::Solution;
 use crate::error::{Error, PASSED};
 use crate::report::{self, Cause, FailedRun, Progress, Severity, Tally, labelled, say};
-use crate::run::{RunResult, Skip, cost, interrupt, is_randomized, package_of};
+use crate::run::{Skip, WorkerResult, cost, interrupt, is_randomized, package_of};
 
 /// The upper bound of a random first seed. Seeds are short, because people copy them.
 const SEED_LIMIT: u64 = 1_000_000;
@@ -133,9 +133,9 @@ fn run_one(
     })?;
     if let Some(FailedRun { failure, .. }) = tally.lock().add(test, seed, result) {
         let title = solution.wording(test).text(&report::title(failure));
-        let finding = format!("{}: {title}", Severity::new(test, failure).label());
+        let summary = format!("{}: {title}", Severity::new(test, failure).label());
         progress
-            .interject(labelled("failed", [solution.cli.replay_command(test.name, seed), finding]));
+            .interject(labelled("failed", [solution.cli.replay_command(test.name, seed), summary]));
     }
     Ok(())
 }
@@ -149,13 +149,14 @@ fn in_detail(solution: &Solution<'_>, run: &FailedRun) -> Result<String, Error> 
     let mut picture = run.picture.clone();
     if picture.is_none()
         && !interrupt::was_received()
-        && let RunResult::Finished(again) = solution.subject(test).run_with_picture(test, seed)?
+        && let WorkerResult::Finished(again) =
+            solution.subject(test).run_with_picture(test, seed)?
         && again.event_hash == event_hash
     {
         picture = again.picture;
     }
-    let finding = Finding { picture, event_hash, ..Finding::not_passed(run.failure.clone()) };
-    if let Some((_, file)) = solution.write_picture(test, seed, &finding)? {
+    let summary = RunSummary { picture, event_hash, ..RunSummary::not_passed(run.failure.clone()) };
+    if let Some((_, file)) = solution.write_picture(test, seed, &summary)? {
         text += &format!("\npicture {}", file.display());
     }
     Ok(format!("{text}\nversion event hash {hash:016x}"))

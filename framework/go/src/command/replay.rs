@@ -8,7 +8,7 @@ use lab_record::seconds;
 use super::solution::Solution;
 use crate::error::{Error, FAILED, INCONCLUSIVE, NOT_REPRODUCED, NOTHING_SELECTED, PASSED};
 use crate::report::{Severity, say};
-use crate::run::RunResult;
+use crate::run::WorkerResult;
 
 const LINES_MAX: usize = 60;
 /// The width of the trace in a file or a pipe.
@@ -28,13 +28,13 @@ pub(super) fn run(solution: &Solution<'_>, seed: u64) -> Result<u8, Error> {
     }
     let cli = solution.cli;
     let test = solution.tests[0];
-    let finding = match solution.subject(test).run_with_picture(test, seed)? {
-        RunResult::Finished(finding) => finding,
-        RunResult::Skipped(reason) => return skipped(reason),
-        RunResult::Interrupted => return Ok(INCONCLUSIVE),
+    let summary = match solution.subject(test).run_with_picture(test, seed)? {
+        WorkerResult::Finished(summary) => summary,
+        WorkerResult::Skipped(reason) => return skipped(reason),
+        WorkerResult::Interrupted => return Ok(INCONCLUSIVE),
     };
-    let hash = finding.event_hash.map_or("none".to_owned(), |hash| format!("{hash:016x}"));
-    if let Some(expected) = cli.expect.filter(|it| Some(*it) != finding.event_hash) {
+    let hash = summary.event_hash.map_or("none".to_owned(), |hash| format!("{hash:016x}"));
+    if let Some(expected) = cli.expect.filter(|it| Some(*it) != summary.event_hash) {
         say(format!(
             "{} did not reproduce: the event hash is {hash}, and not {expected:016x}",
             test.name
@@ -42,7 +42,7 @@ pub(super) fn run(solution: &Solution<'_>, seed: u64) -> Result<u8, Error> {
         say("means   the sources, the Go release or the lab differ from those of the earlier run");
         return Ok(NOT_REPRODUCED);
     }
-    let written = solution.write_picture(test, seed, &finding)?;
+    let written = solution.write_picture(test, seed, &summary)?;
     if let Some((picture, _)) = &written
         && cli.prints
     {
@@ -61,16 +61,16 @@ pub(super) fn run(solution: &Solution<'_>, seed: u64) -> Result<u8, Error> {
         };
         crate::report::say_styled(format!("\n{}", lab_picture::trace(picture, &view)));
     }
-    match &finding.failure {
+    match &summary.failure {
         Some(failure) => say(solution.present(test, seed, failure)),
         None => say(format!("{} passed", test.name)),
     }
-    for note in &finding.notes {
+    for note in &summary.notes {
         say(format!("note    {}", solution.wording(test).text(&note.gist())));
     }
     written.iter().for_each(|(_, file)| say(format!("picture {}", file.display())));
     say(format!("version event hash {hash}"));
-    Ok(finding.failure.as_ref().map_or(PASSED, |it| Severity::new(test, it).exit_code()))
+    Ok(summary.failure.as_ref().map_or(PASSED, |it| Severity::new(test, it).exit_code()))
 }
 
 /// Lists the solution's print output in full, because the columns of a trace cut long lines.

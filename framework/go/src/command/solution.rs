@@ -6,7 +6,7 @@ use std::fs;
 use std::path::PathBuf;
 
 use lab_picture::Picture;
-use lab_record::{Failure, Finding};
+use lab_record::{Failure, RunSummary};
 use lab_tests::Test;
 
 use crate::adapter::Spec;
@@ -329,17 +329,17 @@ impl<'a> Solution<'a> {
         &self,
         test: &Test,
         seed: u64,
-        finding: &Finding,
+        summary: &RunSummary,
     ) -> Result<Option<(Picture, PathBuf)>, Error> {
-        let Some(Ok(mut picture)) = finding.picture.as_deref().map(Picture::parse) else {
+        let Some(Ok(mut picture)) = summary.picture.as_deref().map(Picture::parse) else {
             return Ok(None);
         };
         self.wording(test).picture(&mut picture);
-        picture.set_failure(finding.failure.as_ref().map(|it| self.present(test, seed, it)));
+        picture.set_failure(summary.failure.as_ref().map(|it| self.present(test, seed, it)));
         picture.add_sources(|file| self.subject(test).spec.description.read_source(file));
         let folder = self.cli.launcher.cache.join("pictures");
         // The hash in the file name keeps other runs and solutions from overwriting this picture.
-        let hash = finding.event_hash.unwrap_or_default() >> 32;
+        let hash = summary.event_hash.unwrap_or_default() >> 32;
         let file = folder.join(format!("{}-{hash:08x}.html", test.name.replace("::", "-")));
         let written =
             fs::create_dir_all(folder).and_then(|()| fs::write(&file, lab_picture::page(&picture)));

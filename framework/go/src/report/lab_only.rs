@@ -5,7 +5,7 @@
 
 use lab_harness::random::wide::dimensions;
 use lab_harness::rules::{Breach, LabOnly};
-use lab_record::{Failure, FailureKind, MinorKind, Outcome, Parameter};
+use lab_record::{Failure, FailureKind, MinorKind, Parameter, Verdict};
 use lab_tests::Test;
 
 /// The requirement that `failure` misses, if MIT's course does not have it.
@@ -25,7 +25,7 @@ fn from_test(test: &Test, failure: &Failure) -> Option<LabOnly> {
         // An aborted run may not have reported its parameters. `from_parameter` judges the failures
         // that have them.
         LabOnly::ExtremeParameters => {
-            failure.outcome == Outcome::Aborted || failure.kind == Some(FailureKind::MemoryLimit)
+            failure.outcome == Verdict::Aborted || failure.kind == Some(FailureKind::MemoryLimit)
         }
         LabOnly::ProgressInPartitions => breach.is_some_and(|it| !it.is_safety()),
         // An operation that hangs fails long before the limit of the whole test.
@@ -103,7 +103,7 @@ mod tests {
 
     /// Returns a failure without any text, so that no decision can depend on its text.
     fn failure(kind: FailureKind) -> Failure {
-        Failure::new("", Outcome::Fail, "").with_kind(kind)
+        Failure::new("", Verdict::Fail, "").with_kind(kind)
     }
 
     fn with(
@@ -142,7 +142,7 @@ mod tests {
         assert_eq!(with(&dimensions::SERVERS, 1, false, panic()), Some(LabOnly::SingleServer));
         assert_eq!(in_test("2R::single_server", &panic()), Some(LabOnly::SingleServer));
         assert_eq!(in_test("2R::faults", &panic()), None);
-        let undecided = Failure { outcome: Outcome::Inconclusive, ..panic() };
+        let undecided = Failure { outcome: Verdict::Inconclusive, ..panic() };
         assert_eq!(in_test("2R::single_server", &undecided), None, "it has missed nothing");
     }
 

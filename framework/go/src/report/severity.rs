@@ -2,7 +2,7 @@
 //! lab's.
 
 use lab_harness::rules::Breach;
-use lab_record::{Failure, Outcome};
+use lab_record::{Failure, Verdict};
 use lab_tests::Test;
 
 use super::lab_only::lab_only;
@@ -23,10 +23,10 @@ pub(crate) enum Severity {
 impl Severity {
     pub(crate) fn new(test: &Test, failure: &Failure) -> Self {
         match failure.outcome {
-            Outcome::FrameworkError => Self::FrameworkError,
+            Verdict::FrameworkError => Self::FrameworkError,
             // A wrong answer or a panic is a bug in any test.
             _ if test.part == "4C" && !failure.is_safety => Self::Challenge,
-            Outcome::Inconclusive => Self::Inconclusive,
+            Verdict::Inconclusive => Self::Inconclusive,
             _ if Breach::from_failure(failure) == Some(Breach::NOT_REACHED) => Self::Inconclusive,
             _ if lab_only(test, failure).is_some() => Self::LabOnly,
             _ if failure.minor.is_some() => Self::Risk,
@@ -80,7 +80,7 @@ mod tests {
     fn a_challenge_excuses_only_a_missed_limit() {
         let test = TESTS.iter().find(|test| test.part == "4C").expect("a challenge");
         let severity = |breach: Breach| {
-            let failure = Failure::new("", Outcome::Fail, "").with_kind(breach.kind());
+            let failure = Failure::new("", Verdict::Fail, "").with_kind(breach.kind());
             Severity::new(test, &Failure { is_safety: breach.is_safety(), ..failure })
         };
         assert_eq!(severity(Breach::SHARD_KEPT), Severity::Challenge);
@@ -90,7 +90,7 @@ mod tests {
     #[test]
     fn a_missed_precondition_is_neither_a_pass_nor_a_bug() {
         let exit_code = |breach: Breach| {
-            let failure = Failure::new("", Outcome::Fail, "").with_kind(breach.kind());
+            let failure = Failure::new("", Verdict::Fail, "").with_kind(breach.kind());
             Severity::new(&TESTS[0], &failure).exit_code()
         };
         assert_eq!(exit_code(Breach::NOT_REACHED), INCONCLUSIVE);

@@ -8,7 +8,7 @@ use lab_tests::Test;
 use super::lab_only::lab_only;
 use super::severity::Severity;
 use crate::error::{FAILED, NOTHING_SELECTED, PASSED};
-use crate::run::{RunResult, Skip, is_randomized};
+use crate::run::{Skip, WorkerResult, is_randomized};
 
 #[cfg(test)]
 mod tests;
@@ -117,20 +117,20 @@ impl Tally {
         &mut self,
         test: &'static Test,
         seed: u64,
-        result: RunResult,
+        result: WorkerResult,
     ) -> Option<&FailedRun> {
-        let finding = match result {
-            RunResult::Finished(finding) => finding,
-            RunResult::Skipped(reason) => {
+        let summary = match result {
+            WorkerResult::Finished(summary) => summary,
+            WorkerResult::Skipped(reason) => {
                 self.skip(test, Skip::inapplicable(reason));
                 return None;
             }
-            RunResult::Interrupted => return None,
+            WorkerResult::Interrupted => return None,
         };
-        self.add_notes(test, seed, finding.notes);
+        self.add_notes(test, seed, summary.notes);
         let counts = self.tests.entry(test.name).or_default();
         counts.runs += 1;
-        let Some(failure) = finding.failure else {
+        let Some(failure) = summary.failure else {
             counts.passed += 1;
             return None;
         };
@@ -144,8 +144,8 @@ impl Tally {
         let mut run = FailedRun {
             test,
             seed,
-            event_hash: finding.event_hash,
-            picture: finding.picture,
+            event_hash: summary.event_hash,
+            picture: summary.picture,
             failure,
             count: 1,
         };

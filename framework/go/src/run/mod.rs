@@ -13,4 +13,4 @@ pub(crate) use plan::{
     unknown_fields, unwritten_part,
 };
 pub(crate) use selection::{check_names, demanded, select};
-pub(crate) use subject::{RunResult, Subject};
+pub(crate) use subject::{Subject, WorkerResult};

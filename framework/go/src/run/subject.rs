@@ -7,7 +7,7 @@ use std::time::Instant;
 
 use lab_harness::rules::Breach;
 use lab_record::{
-    Clock, Fact, FactKind, Failure, FailureKind, Finding, Note, Order, Outcome, Record,
+    ClockKind, Fact, FactKind, Failure, FailureKind, Note, Order, Record, RunSummary, Verdict,
 };
 use lab_tests::Test;
 use parking_lot::Mutex;
@@ -32,8 +32,8 @@ pub(crate) struct Subject {
     folder: TempDir,
 }
 
-pub(crate) enum RunResult {
-    Finished(Box<Finding>),
+pub(crate) enum WorkerResult {
+    Finished(Box<RunSummary>),
     /// The run has shown that its test does not apply.
     Skipped(&'static str),
     /// A signal has ended the command.
@@ -102,7 +102,7 @@ impl Subject {
         Ok(serde_json::from_slice(&output.stdout).unwrap_or_else(by_spelling))
     }
 
-    pub(crate) fn run(&self, test: &'static Test, seed: u64) -> Result<RunResult, Error> {
+    pub(crate) fn run(&self, test: &'static Test, seed: u64) -> Result<WorkerResult, Error> {
         self.answer(test, &order(test.name, seed))
     }
 
@@ -110,7 +110,7 @@ impl Subject {
         &self,
         test: &'static Test,
         seed: u64,
-    ) -> Result<RunResult, Error> {
+    ) -> Result<WorkerResult, Error> {
         let mut order = order(test.name, seed);
         order.picture = true;
         self.answer(test, &order)
@@ -123,15 +123,15 @@ impl Subject {
         }
     }
 
-    fn answer(&self, test: &'static Test, order: &Order) -> Result<RunResult, Error> {
+    fn answer(&self, test: &'static Test, order: &Order) -> Result<WorkerResult, Error> {
         let began = Instant::now();
         let output = self.work(Some(order))?;
-        let mut finding = match Record::parse(&output.stdout, order) {
-            Ok(record) => record.finding,
-            Err(_) if interrupt::was_received() => return Ok(RunResult::Interrupted),
-            Err(_) => Finding::not_passed(dead_worker_failure(&order.test, &output)),
+        let mut summary = match Record::parse(&output.stdout, order) {
+            Ok(record) => record.summary,
+            Err(_) if interrupt::was_received() => return Ok(WorkerResult::Interrupted),
+            Err(_) => RunSummary::not_passed(dead_worker_failure(&order.test, &output)),
         };
-        if let Some(failure) = finding.failure.as_ref().filter(|it| may_lack_addresses(it)) {
+        if let Some(failure) = summary.failure.as_ref().filter(|it| may_lack_addresses(it)) {
             let facts = failure.facts.iter().map(|fact| fact.words.trim());
             let facts = facts.take(2).collect::<Vec<_>>().join("\n");
             return Err(Error::machine(format!("{} cannot finish\n{facts}", order.test)));
@@ -145,8 +145,8 @@ impl Subject {
             });
         }
         let note = |text| Note::Runtime { words: text, occasion: String::new(), rule: None };
-        finding.notes.extend(appendix.notes.into_iter().map(note));
-        if let Some(failure) = &mut finding.failure {
+        summary.notes.extend(appendix.notes.into_iter().map(note));
+        if let Some(failure) = &mut summary.failure {
             // Quoting finds the function around each line, which helps to tell causes apart.
             failure.quote(|file| self.spec.description.read_source(file));
             let breach = Breach::from_failure(failure);
@@ -155,17 +155,17 @@ impl Subject {
                 && package_of(test).has_raft()
                 && !self.spec.mapping.is_complete();
             if has_missed_message || breach.is_some_and(Breach::is_unreadable) {
-                return Ok(RunResult::Skipped(NO_MESSAGES));
+                return Ok(WorkerResult::Skipped(NO_MESSAGES));
             }
             // The battery treats this crate as part of the submission, and would blame the solution
             // for a panic in it.
             let is_own_place = |place: &str| place.starts_with("src/") && place.contains(".rs:");
             if failure.panicked_at.as_deref().is_some_and(is_own_place) {
                 let facts = failure.facts.clone();
-                finding = Finding::not_passed(Failure { facts, ..own_failure(&order.test) });
+                summary = RunSummary::not_passed(Failure { facts, ..own_failure(&order.test) });
             }
         }
-        Ok(RunResult::Finished(Box::new(finding)))
+        Ok(WorkerResult::Finished(Box::new(summary)))
     }
 }
 
@@ -182,7 +182,7 @@ fn own_program() -> io::Result<PathBuf> {
 
 fn order(test: &str, seed: u64) -> Order {
     // The nonce is empty: Go code cannot reach the record's pipe, so it cannot forge a record.
-    Order::new(String::new(), test.to_owned(), Clock::Virtual, seed)
+    Order::new(String::new(), test.to_owned(), ClockKind::Virtual, seed)
 }
 
 fn last_output(output: &Output) -> Vec<String> {
@@ -195,7 +195,7 @@ fn own_failure(test: &str) -> Failure {
     let means = Some(
         "this is a fault of the lab or the machine, and says nothing about your code".to_owned(),
     );
-    let failure = Failure::new(test, Outcome::FrameworkError, "the run did not finish");
+    let failure = Failure::new(test, Verdict::FrameworkError, "the run did not finish");
     Failure { means, ..failure.with_kind(FailureKind::LabError) }
 }
 
@@ -208,7 +208,7 @@ fn dead_worker_failure(test: &str, output: &Output) -> Failure {
         let facts = vec![Fact::new(FactKind::Seen, line)];
         return Failure {
             facts,
-            ..Failure::new(test, Outcome::Aborted, stuck).with_kind(FailureKind::Stuck)
+            ..Failure::new(test, Verdict::Aborted, stuck).with_kind(FailureKind::Stuck)
         };
     }
     let mut facts =

@@ -4,7 +4,7 @@ use std::path::{Path, PathBuf};
 
 use colored::control::SHOULD_COLORIZE;
 use lab_picture::{Picture, View};
-use lab_record::Clock;
+use lab_record::ClockKind;
 
 use crate::build;
 use crate::build::arguments::Optimisation;
@@ -123,7 +123,7 @@ pub(crate) fn replay(args: &ReplayArgs) -> Result<u8, GradeError> {
     finished.report.quote(read);
     let (mut description, code) = describe(&finished.report, &expected, &head.version());
     let is_of_working_tree = sources.is_none() && args.battery.battery.is_none();
-    if code == exit_code::NOT_REPRODUCED && is_of_working_tree && run.clock == Clock::Virtual {
+    if code == exit_code::NOT_REPRODUCED && is_of_working_tree && run.clock == ClockKind::Virtual {
         // The order of a `HashMap` also differs between processor types, so it is always a suspect.
         let seeds_clocks = cfg!(all(target_os = "linux", target_env = "gnu"));
         let input = lab_bans::unseeded_input(&args.battery.place.workspace, seeds_clocks, false);
@@ -163,7 +163,7 @@ fn repeat(
 ) -> Option<FinishedRun> {
     let first = runner.make_alone(battery, run, Purpose::Verdict)?;
     let differs = expected.contradicted_by(&first.report).is_some();
-    if !differs || run.clock == Clock::Real || runner.variables.is_empty() {
+    if !differs || run.clock == ClockKind::Real || runner.variables.is_empty() {
         return Some(first);
     }
     let variables = std::mem::take(&mut runner.variables);
@@ -305,8 +305,8 @@ fn describe(result: &RunReport, expected: &Expected, version: &str) -> (String, 
     let same = match (&expected.hash, result.clock) {
         (Some(_), _) => "as expected: every event of the run is the same",
         (None, _) if expected.verdict.is_some() => "as expected: the run ends as it did before",
-        (None, Clock::Virtual) => "not known: say what it was with --expect or --results",
-        (None, Clock::Real) => "not known: runs under the real clock differ",
+        (None, ClockKind::Virtual) => "not known: say what it was with --expect or --results",
+        (None, ClockKind::Real) => "not known: runs under the real clock differ",
     };
     let headline = match result.verdict {
         Verdict::Pass => format!("{} passed", result.test),
@@ -320,8 +320,8 @@ fn describe(result: &RunReport, expected: &Expected, version: &str) -> (String, 
 /// run passed, because readers would take that for the verdict of the original run.
 fn not_reproduced(result: &RunReport, expected: &str, hash_and_version: &str) -> String {
     let why = match result.clock {
-        Clock::Virtual => "other sources, another build, or an input that no seed decides",
-        Clock::Real => "runs under the real clock differ",
+        ClockKind::Virtual => "other sources, another build, or an input that no seed decides",
+        ClockKind::Real => "runs under the real clock differ",
     };
     format!(
         "{} did not reproduce: {why}\n  {} clock, seed {}\n  \

@@ -5,7 +5,7 @@ use std::io::ErrorKind;
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
-use lab_record::Clock;
+use lab_record::ClockKind;
 
 use crate::commands::cli::{Profile, StressArgs};
 use crate::error::GradeError;
@@ -145,7 +145,7 @@ fn open_battery(
 
 fn is_long(args: &StressArgs, run_count: Option<u64>) -> bool {
     // Runs under the real clock mostly sleep, and a failure may come at once.
-    if args.clock == Clock::Real || args.until_fail || args.max_failures.is_some() {
+    if args.clock == ClockKind::Real || args.until_fail || args.max_failures.is_some() {
         return false;
     }
     run_count.is_none_or(|count| count >= LONG_RUN_COUNT)
@@ -237,7 +237,7 @@ impl Results {
         }
         let is_kept = run.verdict != Verdict::Pass && self.tally.count_like(run) < self.keep;
         let output = match run.clock {
-            Clock::Virtual if is_kept => again(&run.run()).map(|run| run.output),
+            ClockKind::Virtual if is_kept => again(&run.run()).map(|run| run.output),
             _ => None,
         };
         let output = output.unwrap_or(finished.output);

@@ -7,7 +7,7 @@ use std::io::{BufRead, BufReader, ErrorKind, Write};
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
-use lab_record::Clock;
+use lab_record::ClockKind;
 use serde::{Deserialize, Serialize};
 
 use super::format_1::{self, NotPassed};
@@ -57,7 +57,7 @@ pub(crate) struct Head {
     pub(crate) settings: BTreeMap<String, String>,
     pub(crate) platform: String,
     /// The clock of a stress run.
-    pub(crate) clock: Option<Clock>,
+    pub(crate) clock: Option<ClockKind>,
     /// Whether a stress run built its battery with optimisation. `None` if it built no battery.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) is_optimised: Option<bool>,
@@ -105,7 +105,7 @@ impl Head {
     /// The head for stress runs of the battery at this path.
     pub(crate) fn from_battery(
         battery: &Path,
-        clock: Clock,
+        clock: ClockKind,
         framework_hash: String,
     ) -> Result<Self, GradeError> {
         let bytes = std::fs::read(battery).map_err(|source| GradeError::NotRead {

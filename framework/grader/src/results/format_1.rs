@@ -6,7 +6,7 @@
 
 use std::path::Path;
 
-use lab_record::Clock;
+use lab_record::ClockKind;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
@@ -40,7 +40,7 @@ enum Kind {
 
 impl NotPassed {
     /// The run, with its signature in place of its text.
-    pub(super) fn report(&self, clock: Clock) -> RunReport {
+    pub(super) fn report(&self, clock: ClockKind) -> RunReport {
         let run = Run { test: self.test.clone(), clock, seed: self.seed };
         let hash = self.event_hash.as_deref().and_then(|hash| u64::from_str_radix(hash, 16).ok());
         let mut report = RunReport::from_verdict(

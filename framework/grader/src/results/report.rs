@@ -4,7 +4,7 @@
 use std::collections::BTreeSet;
 use std::time::Instant;
 
-use lab_record::{Clock, DEFAULT_MINOR_CAP};
+use lab_record::{ClockKind, DEFAULT_MINOR_CAP};
 use serde::{Deserialize, Serialize};
 
 use super::cap;
@@ -267,18 +267,19 @@ impl Report {
     pub(crate) fn leave_out<'a>(&mut self, test: &str, planned: &'a [Run]) -> Vec<&'a Run> {
         let Some(TestReport { runs, score, .. }) = self.test(test) else { return Vec::new() };
         let has_points = score.points_max > 0.0;
-        let failed = runs.iter().filter(|run| run.clock == Clock::Virtual && run.fails_in_full());
+        let failed =
+            runs.iter().filter(|run| run.clock == ClockKind::Virtual && run.fails_in_full());
         let failed: Vec<Run> = failed.map(RunReport::run).collect();
         let mut left_out = Vec::new();
         if failed.is_empty() {
             return left_out;
         }
         if self.real_only_if_virtual_passes && has_points {
-            left_out.extend(planned.iter().filter(|run| run.clock == Clock::Real));
+            left_out.extend(planned.iter().filter(|run| run.clock == ClockKind::Real));
             self.is_real_left_out = !left_out.is_empty();
         }
         let mut test_runs =
-            planned.iter().filter(|run| run.test == test && run.clock == Clock::Virtual);
+            planned.iter().filter(|run| run.test == test && run.clock == ClockKind::Virtual);
         if test_runs.by_ref().take(HOPELESS).all(|run| failed.contains(run)) {
             left_out.extend(test_runs);
         }
@@ -296,8 +297,8 @@ impl Report {
         let failed: Vec<Run> =
             self.runs().filter(|it| it.fails_in_full()).map(RunReport::run).collect();
         let test_runs = || planned.iter().filter(|it| it.test == run.test && it.clock == run.clock);
-        let is_given_up =
-            run.clock == Clock::Virtual && test_runs().take(HOPELESS).all(|it| failed.contains(it));
+        let is_given_up = run.clock == ClockKind::Virtual
+            && test_runs().take(HOPELESS).all(|it| failed.contains(it));
         let passed_max = test_runs().filter(|it| !failed.contains(it)).count();
         is_given_up || part.curve.share(passed_max as f64 / test_runs().count() as f64) <= 0.0
     }
@@ -320,7 +321,7 @@ impl Report {
     /// Whether `test` has runs under the virtual clock that count, and has passed them all.
     pub(crate) fn has_passed_virtual_runs(&self, test: &str) -> bool {
         let counts = |run: &&RunReport| {
-            run.test == test && run.clock == Clock::Virtual && run.verdict.counts()
+            run.test == test && run.clock == ClockKind::Virtual && run.verdict.counts()
         };
         let mut runs = self.runs().filter(counts).peekable();
         runs.peek().is_some() && runs.all(|run| run.verdict == Verdict::Pass)
@@ -333,7 +334,7 @@ impl Report {
         let Some(part) = self.part(part) else { return false };
         let Some(test) = part.tests.iter().find(|it| it.test == bare) else { return false };
         let verdicts =
-            || test.runs.iter().filter(|it| it.clock == Clock::Virtual).map(|it| it.verdict);
+            || test.runs.iter().filter(|it| it.clock == ClockKind::Virtual).map(|it| it.verdict);
         part.curve != Curve::AllOrNothing
             && test.score.points_max > 0.0
             && verdicts().any(|verdict| verdict == Verdict::Pass)

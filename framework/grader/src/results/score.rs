@@ -1,6 +1,6 @@
 //! Computes points from verdicts; `tests/grading.toml` describes the rules.
 
-use lab_record::Clock;
+use lab_record::ClockKind;
 use serde::{Deserialize, Serialize, Serializer};
 
 use crate::lab::points::{Curve, PerClock};
@@ -105,7 +105,7 @@ pub(crate) struct Share {
 /// undecided, it keeps its weight: otherwise a submission that would fail could gain points by
 /// undecided runs. A clock with weight zero counts only if no other clock ran.
 pub(crate) fn test_share(
-    tallies: &[(Clock, Passes)],
+    tallies: &[(ClockKind, Passes)],
     weights: PerClock<u32>,
     curve: Curve,
 ) -> Share {
@@ -133,12 +133,12 @@ mod tests {
     }
 
     #[track_caller]
-    fn assert_share(tallies: &[(Clock, Passes)], curve: Curve, expected: f64) {
+    fn assert_share(tallies: &[(ClockKind, Passes)], curve: Curve, expected: f64) {
         assert_known(tallies, curve, expected, 0.0);
     }
 
     #[track_caller]
-    fn assert_known(tallies: &[(Clock, Passes)], curve: Curve, won: f64, undecided: f64) {
+    fn assert_known(tallies: &[(ClockKind, Passes)], curve: Curve, won: f64, undecided: f64) {
         let share = test_share(tallies, WEIGHTS, curve);
         assert!((share.won - won).abs() < 1e-9, "won {}, expected {won}", share.won);
         let not_known = share.undecided;
@@ -148,26 +148,26 @@ mod tests {
     #[test]
     fn each_curve_gives_no_points_for_no_pass_and_all_for_all() {
         for curve in [Curve::AllOrNothing, Curve::LinearAbove(50), Curve::Quadratic] {
-            assert_share(&[(Clock::Virtual, tally(0, 10))], curve, 0.0);
-            assert_share(&[(Clock::Virtual, tally(10, 10))], curve, 1.0);
+            assert_share(&[(ClockKind::Virtual, tally(0, 10))], curve, 0.0);
+            assert_share(&[(ClockKind::Virtual, tally(10, 10))], curve, 1.0);
         }
     }
 
     #[test]
     fn curves_differ_if_some_runs_pass() {
-        let runs = [(Clock::Virtual, tally(9, 10))];
+        let runs = [(ClockKind::Virtual, tally(9, 10))];
         assert_share(&runs, Curve::AllOrNothing, 0.0);
         assert_share(&runs, Curve::LinearAbove(50), 0.8);
         assert_share(&runs, Curve::Quadratic, 0.81);
-        assert_share(&[(Clock::Virtual, tally(5, 10))], Curve::LinearAbove(50), 0.0);
+        assert_share(&[(ClockKind::Virtual, tally(5, 10))], Curve::LinearAbove(50), 0.0);
     }
 
     #[test]
     fn the_other_clock_gets_the_weight_of_a_missing_one() {
         let good = tally(10, 10);
         let bad = tally(0, 1);
-        assert_share(&[(Clock::Virtual, good), (Clock::Real, bad)], Curve::Quadratic, 0.8);
-        assert_share(&[(Clock::Real, tally(1, 1))], Curve::Quadratic, 1.0);
+        assert_share(&[(ClockKind::Virtual, good), (ClockKind::Real, bad)], Curve::Quadratic, 0.8);
+        assert_share(&[(ClockKind::Real, tally(1, 1))], Curve::Quadratic, 1.0);
     }
 
     #[test]
@@ -176,15 +176,30 @@ mod tests {
         let good = tally(10, 10);
         let bad = tally(0, 10);
         let quadratic = Curve::Quadratic;
-        assert_known(&[(Clock::Virtual, good), (Clock::Real, left_out)], quadratic, 0.8, 0.2);
-        assert_known(&[(Clock::Virtual, bad), (Clock::Real, left_out)], quadratic, 0.0, 0.2);
-        assert_known(&[(Clock::Virtual, left_out), (Clock::Real, good)], quadratic, 0.2, 0.8);
+        assert_known(
+            &[(ClockKind::Virtual, good), (ClockKind::Real, left_out)],
+            quadratic,
+            0.8,
+            0.2,
+        );
+        assert_known(
+            &[(ClockKind::Virtual, bad), (ClockKind::Real, left_out)],
+            quadratic,
+            0.0,
+            0.2,
+        );
+        assert_known(
+            &[(ClockKind::Virtual, left_out), (ClockKind::Real, good)],
+            quadratic,
+            0.2,
+            0.8,
+        );
     }
 
     #[test]
     fn a_clock_without_weight_counts_if_no_other_ran() {
         let weights = PerClock { virtual_clock: 100, real_clock: 0 };
-        let real = [(Clock::Real, tally(1, 1))];
+        let real = [(ClockKind::Real, tally(1, 1))];
         let share = test_share(&real, weights, Curve::Quadratic);
         assert_eq!(share, Share { won: 1.0, undecided: 0.0 }, "no other clock ran");
     }
@@ -192,7 +207,7 @@ mod tests {
     #[test]
     fn without_decided_runs_the_points_are_unknown() {
         let left_out = Passes { passed: 0, counted: 0, left_out: 3 };
-        assert_known(&[(Clock::Real, left_out)], Curve::Quadratic, 0.0, 1.0);
+        assert_known(&[(ClockKind::Real, left_out)], Curve::Quadratic, 0.0, 1.0);
         assert_known(&[], Curve::Quadratic, 0.0, 1.0);
     }
 }

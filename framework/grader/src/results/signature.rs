@@ -74,13 +74,13 @@ fn mask_numbers(text: &str) -> String {
 
 #[cfg(test)]
 mod tests {
-    use lab_record::{Fact, Outcome};
+    use lab_record::{Fact, Verdict};
 
     use super::*;
 
     fn signature_of(
         test: &str,
-        outcome: Outcome,
+        outcome: Verdict,
         symptom: &str,
         facts: &[(FactKind, &str)],
     ) -> String {
@@ -94,7 +94,7 @@ mod tests {
             let failure = Failure {
                 panicked_at: Some(place.to_owned()),
                 facts: vec![Fact::new(FactKind::Seen, sentence)],
-                ..Failure::new("2A::t", Outcome::Fail, sentence)
+                ..Failure::new("2A::t", Verdict::Fail, sentence)
             };
             GroupKey::new(&failure.with_kind(kind))
         };
@@ -108,7 +108,7 @@ mod tests {
     fn the_signature_has_no_values_that_differ_from_seed_to_seed() {
         let late = |test, expected, seen| {
             let facts = [(FactKind::Expected, expected), (FactKind::Seen, seen)];
-            signature_of(test, Outcome::Fail, "C4 is late", &facts)
+            signature_of(test, Verdict::Fail, "C4 is late", &facts)
         };
         let one =
             late("2B::rejoin", "expected 4 applied by servers 0, 1 and 2 by 14.203 s", "none");
@@ -122,17 +122,17 @@ mod tests {
         let kind = |outcome, symptom, fact| {
             signature_of("2A::t", outcome, symptom, &[(FactKind::Seen, fact)])
         };
-        let usual = kind(Outcome::Fail, "C4", "x");
-        assert_ne!(usual, kind(Outcome::Fail, "C3", "x"), "rules keep their digits");
-        assert_ne!(usual, kind(Outcome::Fail, "C4", "y"));
-        assert_ne!(usual, kind(Outcome::Aborted, "C4", "x"));
+        let usual = kind(Verdict::Fail, "C4", "x");
+        assert_ne!(usual, kind(Verdict::Fail, "C3", "x"), "rules keep their digits");
+        assert_ne!(usual, kind(Verdict::Fail, "C4", "y"));
+        assert_ne!(usual, kind(Verdict::Aborted, "C4", "x"));
     }
 
     #[test]
     fn the_signature_does_not_contain_the_seed() {
         let facts = [(FactKind::Setting, "virtual clock, seed 7"), (FactKind::Seen, "for 0.01 s.")];
         assert_eq!(
-            signature_of("2A::t", Outcome::Aborted, "signal 6", &facts),
+            signature_of("2A::t", Verdict::Aborted, "signal 6", &facts),
             "ABORTED  signal #\nfor # s."
         );
     }
@@ -143,7 +143,7 @@ mod tests {
             let thread = format!("a lab thread panicked on server {server}, at 1.2 s");
             let message = format!("index out of bounds at raft/src/log.rs:{line}:9");
             let facts = [(FactKind::Seen, &*thread), (FactKind::Seen, &*message)];
-            signature_of("2A::t", Outcome::Fail, "a lab thread panicked", &facts)
+            signature_of("2A::t", Verdict::Fail, "a lab thread panicked", &facts)
         };
         assert_eq!(kind(41, 0), kind(41, 2));
         assert_ne!(kind(41, 0), kind(58, 0), "another place, another mistake");

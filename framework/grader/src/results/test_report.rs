@@ -1,6 +1,6 @@
 //! The runs of one test, and their points.
 
-use lab_record::Clock;
+use lab_record::ClockKind;
 use serde::{Deserialize, Serialize};
 
 use super::score::{Passes, Score, test_share};
@@ -73,8 +73,8 @@ impl TestReport {
         self.points_waived = 0.0;
     }
 
-    fn tallies(&self, verdict: fn(&RunReport) -> Verdict) -> [(Clock, Passes); 2] {
-        [Clock::Virtual, Clock::Real].map(|clock| {
+    fn tallies(&self, verdict: fn(&RunReport) -> Verdict) -> [(ClockKind, Passes); 2] {
+        [ClockKind::Virtual, ClockKind::Real].map(|clock| {
             let mut passes = Passes::default();
             self.runs
                 .iter()

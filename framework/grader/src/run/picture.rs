@@ -7,7 +7,7 @@ use std::io;
 use std::path::Path;
 
 use lab_picture::Picture;
-use lab_record::{Clock, Finding, Order, Record, Variables};
+use lab_record::{ClockKind, Order, Record, RunSummary, Variables};
 
 use super::report::RunReport;
 use super::runner::{Purpose, Runner, order};
@@ -35,14 +35,14 @@ pub(crate) enum NoPicture {
 impl Runner {
     /// Repeats the run of `report`, for its picture.
     pub(crate) fn picture(&self, battery: &Path, report: &RunReport) -> Result<Picture, NoPicture> {
-        if report.clock == Clock::Real {
+        if report.clock == ClockKind::Real {
             return Err(NoPicture::RealClock);
         }
 
         let mut order = order(&report.run(), Purpose::Verdict);
         order.picture = true;
-        let finding = self.repeat(battery, report, &order)?;
-        let mut picture = Picture::parse(&finding.picture.ok_or(NoPicture::Died)?)?;
+        let summary = self.repeat(battery, report, &order)?;
+        let mut picture = Picture::parse(&summary.picture.ok_or(NoPicture::Died)?)?;
         picture.set_failure(Some(report.failure().into_owned()));
         Ok(picture)
     }
@@ -59,13 +59,13 @@ impl Runner {
         battery: &Path,
         report: &RunReport,
         order: &Order,
-    ) -> Result<Finding, NoPicture> {
+    ) -> Result<RunSummary, NoPicture> {
         let Some(hash) = &report.event_hash else { return Err(NoPicture::Died) };
         let ended = self.run(battery, order)?;
-        let finding = Record::parse(&ended.record, order).map_err(|_| NoPicture::Died)?.finding;
-        if finding.event_hash.map(hash_text).as_ref() != Some(hash) {
+        let summary = Record::parse(&ended.record, order).map_err(|_| NoPicture::Died)?.summary;
+        if summary.event_hash.map(hash_text).as_ref() != Some(hash) {
             return Err(NoPicture::Diverged);
         }
-        Ok(finding)
+        Ok(summary)
     }
 }

@@ -6,7 +6,7 @@ use std::ops::Range;
 use std::time::Duration;
 
 use clap::ValueEnum;
-use lab_record::Clock;
+use lab_record::ClockKind;
 use serde::{Deserialize, Serialize};
 
 use super::seeds::{SeedSource, Seeds};
@@ -23,7 +23,7 @@ pub(crate) type SeedKeys = BTreeMap<String, String>;
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub(crate) struct Run {
     pub(crate) test: String,
-    pub(crate) clock: Clock,
+    pub(crate) clock: ClockKind,
     pub(crate) seed: u64,
 }
 
@@ -32,8 +32,8 @@ impl Run {
     /// whether the events are the same.
     pub(crate) fn replay(&self, event_hash: Option<u64>) -> String {
         let clock = match self.clock {
-            Clock::Virtual => "",
-            Clock::Real => " --clock real",
+            ClockKind::Virtual => "",
+            ClockKind::Real => " --clock real",
         };
         let expect = event_hash.map(|hash| format!(" --expect {}", hash_text(hash)));
         let expect = expect.unwrap_or_default();
@@ -102,8 +102,8 @@ impl Plan {
         let mut by_length: Vec<&String> = self.tests.iter().collect();
         let time = |test: &&String| self.grading.test(test).map(|test| test.real_time);
         by_length.sort_by_key(|test| std::cmp::Reverse(time(test)));
-        let tests = self.tests.iter().map(|test| (Clock::Virtual, test));
-        let tests = tests.chain(by_length.into_iter().map(|test| (Clock::Real, test)));
+        let tests = self.tests.iter().map(|test| (ClockKind::Virtual, test));
+        let tests = tests.chain(by_length.into_iter().map(|test| (ClockKind::Real, test)));
         tests
             .flat_map(|(clock, test)| self.runs(keys, test, clock, 0..self.count(test, clock)))
             .collect()
@@ -116,10 +116,10 @@ impl Plan {
             return Vec::new();
         }
         let end = self.grading.runs_of(test).mixed.get().into();
-        self.runs(keys, test, Clock::Virtual, self.count(test, Clock::Virtual)..end)
+        self.runs(keys, test, ClockKind::Virtual, self.count(test, ClockKind::Virtual)..end)
     }
 
-    fn runs(&self, keys: &SeedKeys, test: &str, clock: Clock, numbers: Range<u64>) -> Vec<Run> {
+    fn runs(&self, keys: &SeedKeys, test: &str, clock: ClockKind, numbers: Range<u64>) -> Vec<Run> {
         let run = |number| Run {
             test: test.to_owned(),
             clock,
@@ -131,19 +131,23 @@ impl Plan {
     /// The time that `run` adds to a grading, if it is under the real clock. Several run at once.
     pub(crate) fn real_time(&self, run: &Run) -> Duration {
         match self.grading.test(&run.test) {
-            Some(test) if run.clock == Clock::Real => {
+            Some(test) if run.clock == ClockKind::Real => {
                 test.real_time / self.parallel_runs.real_clock as u32
             }
             _ => Duration::ZERO,
         }
     }
 
-    fn count(&self, test: &str, clock: Clock) -> u64 {
+    fn count(&self, test: &str, clock: ClockKind) -> u64 {
         let configured = self.grading.runs_of(test);
         let count = match (clock, self.clocks) {
-            (Clock::Virtual, ClockChoice::Real) | (Clock::Real, ClockChoice::Virtual) => return 0,
-            (Clock::Real, ClockChoice::Both) if !self.grading.needs_real_clock(test) => return 0,
-            (Clock::Real, ClockChoice::Both) => configured.under(clock),
+            (ClockKind::Virtual, ClockChoice::Real) | (ClockKind::Real, ClockChoice::Virtual) => {
+                return 0;
+            }
+            (ClockKind::Real, ClockChoice::Both) if !self.grading.needs_real_clock(test) => {
+                return 0;
+            }
+            (ClockKind::Real, ClockChoice::Both) => configured.under(clock),
             _ => self.runs.unwrap_or(configured.under(clock)),
         };
         count.get().into()

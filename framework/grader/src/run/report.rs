@@ -4,7 +4,7 @@
 use std::borrow::Cow;
 use std::time::Duration;
 
-use lab_record::{Clock, Failure, Minor, Note, Variables};
+use lab_record::{ClockKind, Failure, Minor, Note, Variables};
 use serde::{Deserialize, Serialize};
 
 use crate::run::old_texts;
@@ -17,7 +17,7 @@ pub(crate) struct RunReport {
     /// The full name of the test. It is not serialized, because the JSON has it outside of the run.
     #[serde(skip)]
     pub(crate) test: String,
-    pub(crate) clock: Clock,
+    pub(crate) clock: ClockKind,
     pub(crate) seed: u64,
     pub(crate) verdict: Verdict,
     pub(crate) attempts: u32,
@@ -97,11 +97,11 @@ pub(crate) fn wall_s<'a>(runs: impl IntoIterator<Item = &'a RunReport>) -> f64 {
 impl RunReport {
     pub(crate) fn new(run: &Run, judgement: Judgement, ended: &EndedRun) -> Self {
         let Judgement { verdict, failure, record } = judgement;
-        let finding = record.map(|record| record.finding);
-        let figures = finding.as_ref().map(|finding| finding.figures);
-        let overload = finding.as_ref().and_then(|finding| finding.lateness);
-        let event_hash = finding.as_ref().and_then(|finding| finding.event_hash);
-        let typed_notes = finding.as_ref().map_or(Vec::new(), |finding| finding.notes.clone());
+        let summary = record.map(|record| record.summary);
+        let figures = summary.as_ref().map(|summary| summary.figures);
+        let overload = summary.as_ref().and_then(|summary| summary.lateness);
+        let event_hash = summary.as_ref().and_then(|summary| summary.event_hash);
+        let typed_notes = summary.as_ref().map_or(Vec::new(), |summary| summary.notes.clone());
         RunReport {
             test: run.test.clone(),
             clock: run.clock,
@@ -129,7 +129,7 @@ impl RunReport {
                 worst_s: seconds(overload.worst),
                 own_cpu_s: seconds(overload.own_cpu),
             }),
-            has_panicked: finding.as_ref().is_some_and(|finding| finding.panicked),
+            has_panicked: summary.as_ref().is_some_and(|summary| summary.panicked),
             notes: typed_notes.iter().map(ToString::to_string).collect(),
             typed_notes,
             rule: match &failure {

@@ -8,7 +8,7 @@ use std::path::Path;
 use std::time::Duration;
 
 use lab_record::coverage::Coverage;
-use lab_record::{Clock, Order, STUCK_IN_DEBUG, VARIABLE};
+use lab_record::{ClockKind, Order, STUCK_IN_DEBUG, VARIABLE};
 use parking_lot::Mutex;
 use rustix::process::{Resource, Rlimit, setrlimit};
 use tempfile::TempDir;
@@ -47,7 +47,7 @@ pub(crate) struct Runner {
     /// The folder in which each process has a folder of its own.
     scratch: Scratch,
     /// The CPU time of all runs under each clock, and under `None` that of all builds.
-    cpu: Mutex<BTreeMap<Option<Clock>, Duration>>,
+    cpu: Mutex<BTreeMap<Option<ClockKind>, Duration>>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -112,14 +112,14 @@ impl Runner {
     /// it.
     pub(crate) fn make(&self, battery: &Path, run: &Run, purpose: Purpose) -> Option<FinishedRun> {
         let mut order = self.order(run, purpose);
-        if run.clock == Clock::Virtual && !interrupted() {
+        if run.clock == ClockKind::Virtual && !interrupted() {
             match self.make_in_series(battery, run, purpose) {
                 Ok(finished) => return Some(finished),
                 // A retry that records the servers' state would only hit the same limit again.
                 Err(why) => order.without_state = why == Unfinished::AtLimit,
             }
         }
-        if run.clock == Clock::Real {
+        if run.clock == ClockKind::Real {
             // Real-clock runs come last, and need the file descriptors that the idle series hold.
             self.end_idle_processes();
         }
@@ -191,7 +191,7 @@ impl Runner {
 
     fn new_series(&self, battery: &Path) -> io::Result<Series> {
         let home = self.home()?;
-        let job = self.job(battery, home.path(), "series", Clock::Virtual);
+        let job = self.job(battery, home.path(), "series", ClockKind::Virtual);
         let job = Job { takes_more: true, ..job };
         let process = Process::start(&job, self.sandbox, &self.watch)?;
         Ok(Series { battery: battery.to_owned(), process, job, home })
@@ -203,7 +203,7 @@ impl Runner {
         // After a failure, the harness replays the run in the same process to record the servers'
         // state. That can hang or hit a limit, which must not decide the verdict, so retry without
         // it.
-        let has_recorded_state = order.clock == Clock::Virtual && !order.without_state;
+        let has_recorded_state = order.clock == ClockKind::Virtual && !order.without_state;
         let may_be_stopped_by_state = match ended.end {
             RunEnd::ByItself(status) => status.code() == Some(STUCK_IN_DEBUG),
             RunEnd::AtLimit(_) => true,
@@ -238,7 +238,7 @@ impl Runner {
     /// The job for a battery process. `way` says how it gets its orders: `stdio` or `series`, as
     /// `lab_record` explains. It has no arguments, which could reveal the test to the code under
     /// test.
-    pub(super) fn job(&self, battery: &Path, folder: &Path, way: &str, clock: Clock) -> Job {
+    pub(super) fn job(&self, battery: &Path, folder: &Path, way: &str, clock: ClockKind) -> Job {
         let mut env = self.variables.clone();
         env.push((VARIABLE.to_owned(), way.to_owned()));
         Job {
@@ -248,20 +248,20 @@ impl Runner {
             limits: self.limits.under(clock),
             is_run: true,
             // Virtual-clock runs do not depend on timing, but another grader's real-clock runs do.
-            gives_way: clock == Clock::Virtual,
+            gives_way: clock == ClockKind::Virtual,
             ..Job::default()
         }
     }
 
     /// Does a run under this clock, or a build, as [`supervise`] does.
-    pub(crate) fn supervise(&self, job: &Job, clock: Option<Clock>) -> io::Result<EndedRun> {
+    pub(crate) fn supervise(&self, job: &Job, clock: Option<ClockKind>) -> io::Result<EndedRun> {
         let ended = supervise(job, self.sandbox, &self.watch)?;
         *self.cpu.lock().entry(clock).or_default() += ended.used.cpu;
         Ok(ended)
     }
 
     /// The CPU time of all runs under this clock so far; of all builds if it is `None`.
-    pub(crate) fn cpu_of(&self, clock: Option<Clock>) -> Duration {
+    pub(crate) fn cpu_of(&self, clock: Option<ClockKind>) -> Duration {
         self.cpu.lock().get(&clock).copied().unwrap_or_default()
     }
 }
@@ -278,7 +278,7 @@ pub(super) fn order(run: &Run, purpose: Purpose) -> Order {
 /// Judges an ended run. Returns `None` if the user interrupted it.
 fn finished(run: &Run, order: &Order, ended: EndedRun) -> Option<FinishedRun> {
     let mut judgement = judge(run, order, &ended)?;
-    let coverage = judgement.record.as_mut().and_then(|record| record.finding.coverage.take());
+    let coverage = judgement.record.as_mut().and_then(|record| record.summary.coverage.take());
     let may_be_too_slow = may_be_too_slow(run.clock, &judgement, &ended);
     let report = RunReport::new(run, judgement, &ended);
     Some(FinishedRun {

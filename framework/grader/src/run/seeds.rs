@@ -5,7 +5,7 @@
 //! about those of any other code.
 
 use hmac_sha256::HMAC;
-use lab_record::Clock;
+use lab_record::ClockKind;
 use serde::{Deserialize, Serialize};
 
 use crate::support::digest::digest;
@@ -34,7 +34,7 @@ const BITS: u32 = 48;
 
 impl Seeds {
     /// The seed of one run. `submission` is the name or the hash of the code, as [`SeedSource`] says.
-    pub(crate) fn seed(&self, submission: &str, test: &str, clock: Clock, number: u64) -> u64 {
+    pub(crate) fn seed(&self, submission: &str, test: &str, clock: ClockKind, number: u64) -> u64 {
         let secret = match self {
             Seeds::Counted(first) => return first.wrapping_add(number),
             Seeds::Secret(secret, _) => secret,
@@ -84,15 +84,15 @@ mod tests {
         let seeds = Seeds::Secret(b"abc".to_vec(), SeedSource::Name);
         let seed = |submission, test, clock, number| seeds.seed(submission, test, clock, number);
         let all: BTreeSet<u64> = [
-            seed("ann", "2A::x", Clock::Virtual, 0),
-            seed("bob", "2A::x", Clock::Virtual, 0),
-            seed("ann", "2A::y", Clock::Virtual, 0),
-            seed("ann", "2A::x", Clock::Real, 0),
-            seed("ann", "2A::x", Clock::Virtual, 1),
+            seed("ann", "2A::x", ClockKind::Virtual, 0),
+            seed("bob", "2A::x", ClockKind::Virtual, 0),
+            seed("ann", "2A::y", ClockKind::Virtual, 0),
+            seed("ann", "2A::x", ClockKind::Real, 0),
+            seed("ann", "2A::x", ClockKind::Virtual, 1),
             Seeds::Secret(b"abd".to_vec(), SeedSource::Name).seed(
                 "ann",
                 "2A::x",
-                Clock::Virtual,
+                ClockKind::Virtual,
                 0,
             ),
         ]
@@ -103,7 +103,7 @@ mod tests {
             "no seed has more than {BITS} bits: {all:?}"
         );
         assert_eq!(
-            seed("ann", "2A::x", Clock::Virtual, 0),
+            seed("ann", "2A::x", ClockKind::Virtual, 0),
             0xaade_3d68_fb5f,
             "this seed must never change"
         );
@@ -111,6 +111,6 @@ mod tests {
 
     #[test]
     fn without_a_secret_seeds_are_counted() {
-        assert_eq!(Seeds::Counted(1).seed("ann", "2A::x", Clock::Virtual, 4), 5);
+        assert_eq!(Seeds::Counted(1).seed("ann", "2A::x", ClockKind::Virtual, 4), 5);
     }
 }

@@ -5,7 +5,7 @@
 
 use std::time::Duration;
 
-use lab_record::Clock;
+use lab_record::ClockKind;
 
 use crate::run::supervise::{EndedRun, RunEnd};
 use crate::run::verdict::{Judgement, Verdict};
@@ -14,7 +14,7 @@ use crate::run::verdict::{Judgement, Verdict};
 /// in total did not miss one because it computed too slowly.
 const NEGLIGIBLE_CPU: Duration = Duration::from_millis(500);
 
-pub(super) fn may_be_too_slow(clock: Clock, judgement: &Judgement, ended: &EndedRun) -> bool {
+pub(super) fn may_be_too_slow(clock: ClockKind, judgement: &Judgement, ended: &EndedRun) -> bool {
     if judgement.record.is_none() {
         // Without a record, the run was stopped by a limit or a signal, unless it exited with a
         // code.
@@ -24,7 +24,7 @@ pub(super) fn may_be_too_slow(clock: Clock, judgement: &Judgement, ended: &Ended
         Verdict::Pass => false,
         // The harness aborts a run whose stack is full, or whose thread computes for too long.
         Verdict::Aborted => true,
-        _ => clock == Clock::Real && ended.used.cpu > NEGLIGIBLE_CPU,
+        _ => clock == ClockKind::Real && ended.used.cpu > NEGLIGIBLE_CPU,
     }
 }
 
@@ -32,7 +32,7 @@ pub(super) fn may_be_too_slow(clock: Clock, judgement: &Judgement, ended: &Ended
 mod tests {
     use std::os::unix::process::ExitStatusExt;
 
-    use lab_record::{Finding, Order, Record};
+    use lab_record::{Order, Record, RunSummary};
 
     use super::*;
     use crate::run::supervise::Limit;
@@ -41,23 +41,27 @@ mod tests {
     fn a_failed_check_counts_unless_it_needed_much_real_time() {
         let is_slow = |clock, verdict, cpu_ms| {
             let order = Order::new("nonce".to_owned(), "2A::test".to_owned(), clock, 1);
-            let record = Some(Record::answer(&order, Finding::default()));
+            let record = Some(Record::answer(&order, RunSummary::default()));
             let mut ended = EndedRun::default();
             ended.used.cpu = Duration::from_millis(cpu_ms);
             may_be_too_slow(clock, &Judgement { verdict, failure: None, record }, &ended)
         };
-        assert!(!is_slow(Clock::Virtual, Verdict::Fail, 9000));
-        assert!(!is_slow(Clock::Real, Verdict::Fail, 50), "a race gets no second chance");
-        assert!(!is_slow(Clock::Real, Verdict::Pass, 9000));
-        assert!(is_slow(Clock::Real, Verdict::Fail, 9000));
-        assert!(is_slow(Clock::Virtual, Verdict::Aborted, 0));
+        assert!(!is_slow(ClockKind::Virtual, Verdict::Fail, 9000));
+        assert!(!is_slow(ClockKind::Real, Verdict::Fail, 50), "a race gets no second chance");
+        assert!(!is_slow(ClockKind::Real, Verdict::Pass, 9000));
+        assert!(is_slow(ClockKind::Real, Verdict::Fail, 9000));
+        assert!(is_slow(ClockKind::Virtual, Verdict::Aborted, 0));
     }
 
     #[test]
     fn a_process_that_was_stopped_may_be_too_slow() {
         let is_slow = |end| {
             let judgement = Judgement { verdict: Verdict::Aborted, failure: None, record: None };
-            may_be_too_slow(Clock::Virtual, &judgement, &EndedRun { end, ..EndedRun::default() })
+            may_be_too_slow(
+                ClockKind::Virtual,
+                &judgement,
+                &EndedRun { end, ..EndedRun::default() },
+            )
         };
         assert!(is_slow(RunEnd::AtLimit(Limit::Cpu { limit: Duration::ZERO })));
         assert!(is_slow(RunEnd::ByItself(ExitStatusExt::from_raw(libc::SIGSEGV))));

@@ -5,8 +5,8 @@
 //! against the run either: the harness was done.
 
 use lab_record::{
-    Fact, FactKind, Failure, FailureKind, Finding, MissedLimit, OWN_THREADS_MIN, Order, Overload,
-    Record, RecordError, busy_loop_notice,
+    Fact, FactKind, Failure, FailureKind, MissedLimit, OWN_THREADS_MIN, Order, Overload, Record,
+    RecordError, RunSummary, busy_loop_notice,
 };
 
 use crate::run::plan::Run;
@@ -15,7 +15,7 @@ use crate::sandbox::how_it_ended;
 use crate::support::text::is_invisible;
 
 /// The outcome of a run. The harness's record supplies it, or the grader if there is no record.
-pub(crate) use lab_record::Outcome as Verdict;
+pub(crate) use lab_record::Verdict;
 
 /// A verdict, and the reasons for it.
 #[derive(Clone, Debug)]
@@ -49,30 +49,30 @@ pub(crate) fn not_started(run: &Run, error: &std::io::Error) -> Judgement {
 
 /// The judgement of a run that has a valid record.
 fn trusted(run: &Run, record: Record, ended: &EndedRun) -> Judgement {
-    let verdict = record.finding.outcome;
+    let verdict = record.summary.outcome;
     if verdict == Verdict::Inconclusive
         && let Some(why) = cause_in_run(&record, ended)
     {
         return no_excuse(run, record, &why);
     }
-    let failure = (verdict != Verdict::Pass).then(|| harness_failure(run, &record.finding));
+    let failure = (verdict != Verdict::Pass).then(|| harness_failure(run, &record.summary));
     Judgement { verdict, failure, record: Some(record) }
 }
 
 /// The failure that the harness has found, cleaned for display. Its replay command is replaced with
 /// the grader's, which includes the expected event hash.
-fn harness_failure(run: &Run, finding: &Finding) -> Failure {
-    let mut failure = finding.failure.clone().unwrap_or_default();
+fn harness_failure(run: &Run, summary: &RunSummary) -> Failure {
+    let mut failure = summary.failure.clone().unwrap_or_default();
     failure.change_texts(|text| *text = clean(text));
     let test = run.test.clone();
-    let replay = run.replay(finding.event_hash);
-    Failure { test, outcome: finding.outcome, replay, ..failure }
+    let replay = run.replay(summary.event_hash);
+    Failure { test, outcome: summary.outcome, replay, ..failure }
 }
 
 /// Returns a reason if the code under test made its own run inconclusive, by starting processes or
 /// too many threads. The harness cannot detect all of these cases itself.
 fn cause_in_run(record: &Record, ended: &EndedRun) -> Option<String> {
-    let own_cpu = record.finding.lateness.map(|overload| overload.own_cpu);
+    let own_cpu = record.summary.lateness.map(|overload| overload.own_cpu);
     let children_cpu = own_cpu.map(|own_cpu| ended.used.cpu.saturating_sub(own_cpu));
     if ended.used.processes_max > 0 {
         return Some("it started processes, which no Raft needs".to_owned());
@@ -87,7 +87,7 @@ fn cause_in_run(record: &Record, ended: &EndedRun) -> Option<String> {
 /// Turns an inconclusive run into an aborted one, because the code under test caused the overload.
 fn no_excuse(run: &Run, record: Record, why: &str) -> Judgement {
     let headline = "the code under test prevented a decision";
-    let reported = harness_failure(run, &record.finding);
+    let reported = harness_failure(run, &record.summary);
     let reported_facts = reported.facts.iter().map(|fact| fact.words.as_str());
     let facts: Vec<&str> = [why, &reported.symptom].into_iter().chain(reported_facts).collect();
     let meaning = "a run does not pass if its own code prevents a decision";

@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use lab_cluster::ServerEvent;
 use lab_messages::Rpc;
-use lab_record::coverage::{Circumstance, Combination};
+use lab_record::coverage::{CoverageFact, CoveragePoint};
 use lab_rules::voters::{ServerSet, members};
 use labapi::extensions::Voters;
 use labrt_host::now;
@@ -44,12 +44,12 @@ impl Extensions {
     }
 
     /// The fact for a call of lab 5. The tests repeat `change_voters`, so only a new target counts.
-    pub(crate) fn call_of(&self, number: usize, event: &ServerEvent) -> Option<Circumstance> {
+    pub(crate) fn call_of(&self, number: usize, event: &ServerEvent) -> Option<CoverageFact> {
         match event {
-            ServerEvent::ReadBegins(_) => Some(Circumstance::ReadCall),
-            ServerEvent::TransferBegins(_) => Some(Circumstance::TransferCall),
+            ServerEvent::ReadBegins(_) => Some(CoverageFact::ReadCall),
+            ServerEvent::TransferBegins(_) => Some(CoverageFact::TransferCall),
             ServerEvent::GetsTarget(new) if self.servers[number].target.as_ref() != Some(new) => {
-                Some(Circumstance::ChangeCall)
+                Some(CoverageFact::ChangeCall)
             }
             _ => None,
         }
@@ -93,58 +93,58 @@ impl Extensions {
         server.target = None;
     }
 
-    pub(crate) fn add_circumstances(&self, number: usize, moment: Combination) -> Combination {
+    pub(crate) fn add_facts(&self, number: usize, moment: CoveragePoint) -> CoveragePoint {
         let server = &self.servers[number];
         let phases = [
-            server.is_pre_voting.then_some(Circumstance::PreVoting),
-            (server.read_count > 0).then_some(Circumstance::ReadWaits),
+            server.is_pre_voting.then_some(CoverageFact::PreVoting),
+            (server.read_count > 0).then_some(CoverageFact::ReadWaits),
             self.transfer_of(number),
             self.change_of(number),
             self.membership_of(number),
         ];
-        phases.into_iter().flatten().fold(moment, Combination::with)
+        phases.into_iter().flatten().fold(moment, CoveragePoint::with)
     }
 
-    fn transfer_of(&self, number: usize) -> Option<Circumstance> {
+    fn transfer_of(&self, number: usize) -> Option<CoverageFact> {
         let successor_of = |server: &Server| {
             let (successor, called) = server.transfer?;
             (now() < called + TRANSFER_TIME).then_some(successor)
         };
         if successor_of(&self.servers[number]).is_some() {
-            return Some(Circumstance::HandsOver);
+            return Some(CoverageFact::HandsOver);
         }
         let is_successor = self.servers.iter().any(|it| successor_of(it) == Some(number));
-        is_successor.then_some(Circumstance::TakesOver)
+        is_successor.then_some(CoverageFact::TakesOver)
     }
 
-    fn change_of(&self, number: usize) -> Option<Circumstance> {
+    fn change_of(&self, number: usize) -> Option<CoverageFact> {
         let server = &self.servers[number];
         let target = server.target.as_ref()?;
         let voters = members(server.applied.as_ref()?);
         if *target == voters {
             None
         } else if !target.is_subset(&voters) {
-            Some(Circumstance::AddsVoter)
+            Some(CoverageFact::AddsVoter)
         } else if target.contains(&number) {
-            Some(Circumstance::RemovesPeer)
+            Some(CoverageFact::RemovesPeer)
         } else {
-            Some(Circumstance::RemovesItself)
+            Some(CoverageFact::RemovesItself)
         }
     }
 
-    fn membership_of(&self, number: usize) -> Option<Circumstance> {
+    fn membership_of(&self, number: usize) -> Option<CoverageFact> {
         let (_, latest) = self.latest.as_ref()?;
         let voters = members(latest);
         Some(if self.servers[number].applied.as_ref() != Some(latest) {
-            Circumstance::OutdatedVoters
+            CoverageFact::OutdatedVoters
         } else if !voters.contains(&number) {
-            Circumstance::NonVoter
+            CoverageFact::NonVoter
         } else if voters.len() == 1 {
-            Circumstance::OnlyVoter
+            CoverageFact::OnlyVoter
         } else if *latest == Voters::from(voters) {
-            Circumstance::Voter
+            CoverageFact::Voter
         } else {
-            Circumstance::JointVoter
+            CoverageFact::JointVoter
         })
     }
 }

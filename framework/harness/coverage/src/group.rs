@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use lab_cluster::ServerEvent;
 use lab_messages::{Members, Reply, Rpc};
-use lab_record::coverage::{Circumstance, Combination};
+use lab_record::coverage::{CoverageFact, CoveragePoint};
 use lab_rules::{Role, ShownState};
 use labapi::SaveChange;
 use labrt_host::now;
@@ -33,12 +33,12 @@ struct Server {
     /// The last term that the server has led in this incarnation, and its last index when that term
     /// began.
     leadership: Option<(u64, u64)>,
-    change: Option<(Circumstance, Duration)>,
+    change: Option<(CoverageFact, Duration)>,
     last_index: u64,
     /// The term of the last request that changed `last_index`, which the server sent as a leader or
     /// accepted as a follower.
     entries_term: u64,
-    snapshot: Option<Circumstance>,
+    snapshot: Option<CoverageFact>,
     /// For each peer: whether the `ClientEnd` to it is enabled, and whether the link to it is cut.
     is_enabled: Vec<bool>,
     is_cut: Vec<bool>,
@@ -57,7 +57,7 @@ impl Group {
         let server = &mut self.servers[number];
         match *event {
             ServerEvent::Starts(_) => {
-                server.change = server.has_started.then(|| (Circumstance::Restarted, now()));
+                server.change = server.has_started.then(|| (CoverageFact::Restarted, now()));
                 server.is_up = true;
                 server.has_started = true;
                 server.leadership = None;
@@ -67,7 +67,7 @@ impl Group {
             ServerEvent::Crashes => server.is_up = false,
             ServerEvent::Link(peer, is_enabled) => server.is_enabled[peer] = is_enabled,
             ServerEvent::Saves(SaveChange::Snapshot) => {
-                server.snapshot = Some(Circumstance::RecentSnapshot);
+                server.snapshot = Some(CoverageFact::RecentSnapshot);
             }
             _ => {}
         }
@@ -75,7 +75,7 @@ impl Group {
 
     pub(crate) fn see_configuration(&mut self) {
         for server in &mut self.servers {
-            server.snapshot = server.snapshot.and(Some(Circumstance::SnapshotBeforeConfig));
+            server.snapshot = server.snapshot.and(Some(CoverageFact::SnapshotBeforeConfig));
         }
     }
 
@@ -94,7 +94,7 @@ impl Group {
         let (Some(term), Some(last)) = (rpc.term(), rpc.last()) else { return };
         if server.leadership.is_none_or(|(led, _)| led < term) {
             if server.leadership.is_some() {
-                server.change = Some((Circumstance::LeadsAgain, now()));
+                server.change = Some((CoverageFact::LeadsAgain, now()));
             }
             server.leadership = Some((term, server.last_index));
         }
@@ -116,7 +116,7 @@ impl Group {
         }
         self.extensions.follows(number);
         if rpc.is_snapshot() {
-            server.change = Some((Circumstance::Installed, now()));
+            server.change = Some((CoverageFact::Installed, now()));
         }
         if server.last_index < last || (server.entries_term < term && !rpc.is_heartbeat()) {
             server.last_index = last;
@@ -129,8 +129,8 @@ impl Group {
         rpc.term().is_some_and(|term| term < self.servers[number].shown.term)
     }
 
-    pub(crate) fn circumstances_of(&self, number: usize, event: Circumstance) -> Combination {
-        let moment = Combination::default().with(event);
+    pub(crate) fn facts_of(&self, number: usize, event: CoverageFact) -> CoveragePoint {
+        let moment = CoveragePoint::default().with(event);
         if !self.members.has_raft {
             return moment;
         }
@@ -138,32 +138,32 @@ impl Group {
         let change = server.change.filter(|(_, at)| now() < *at + RECENT);
         let moment = moment
             .with(self.role_of(server))
-            .with(change.map_or(Circumstance::Unchanged, |(change, _)| change))
+            .with(change.map_or(CoverageFact::Unchanged, |(change, _)| change))
             .with(self.log_of(server))
-            .with(server.snapshot.unwrap_or(Circumstance::NoSnapshot));
-        let moment = self.extensions.add_circumstances(number, moment);
+            .with(server.snapshot.unwrap_or(CoverageFact::NoSnapshot));
+        let moment = self.extensions.add_facts(number, moment);
         // A scenario disconnects a server just before it crashes it, so its links mean nothing at a
         // crash.
-        if event == Circumstance::Crash { moment } else { moment.with(self.links_of(number)) }
+        if event == CoverageFact::Crash { moment } else { moment.with(self.links_of(number)) }
     }
 
-    fn role_of(&self, server: &Server) -> Circumstance {
+    fn role_of(&self, server: &Server) -> CoverageFact {
         let has_committed = server.leadership.is_some_and(|(_, first)| first < server.shown.commit);
         match server.shown.role {
-            Role::Follower => Circumstance::Follows,
-            Role::Candidate => Circumstance::Stands,
-            Role::Leader if server.shown.term < self.led_term => Circumstance::LeadsInVain,
-            Role::Leader if has_committed => Circumstance::Leads,
-            Role::Leader => Circumstance::LeadsWithoutCommit,
+            Role::Follower => CoverageFact::Follows,
+            Role::Candidate => CoverageFact::Campaigns,
+            Role::Leader if server.shown.term < self.led_term => CoverageFact::LeadsInVain,
+            Role::Leader if has_committed => CoverageFact::Leads,
+            Role::Leader => CoverageFact::LeadsWithoutCommit,
         }
     }
 
-    fn log_of(&self, server: &Server) -> Circumstance {
+    fn log_of(&self, server: &Server) -> CoverageFact {
         match server.last_index.cmp(&self.commit) {
-            std::cmp::Ordering::Less => Circumstance::Behind,
-            std::cmp::Ordering::Equal => Circumstance::Committed,
-            _ if server.entries_term < self.led_term => Circumstance::UncommittedOfOldTerm,
-            _ => Circumstance::Uncommitted,
+            std::cmp::Ordering::Less => CoverageFact::Behind,
+            std::cmp::Ordering::Equal => CoverageFact::Committed,
+            _ if server.entries_term < self.led_term => CoverageFact::UncommittedOfOldTerm,
+            _ => CoverageFact::Uncommitted,
         }
     }
 
@@ -171,19 +171,19 @@ impl Group {
         self.servers[from].is_enabled[to] && !self.servers[from].is_cut[to]
     }
 
-    fn links_of(&self, me: usize) -> Circumstance {
+    fn links_of(&self, me: usize) -> CoverageFact {
         let peers = || (0..self.servers.len()).filter(|it| *it != me && self.servers[*it].is_up);
         let is_cut = |peer: usize| !self.passes(me, peer) && !self.passes(peer, me);
         if peers().any(|peer| self.passes(me, peer) != self.passes(peer, me)) {
-            Circumstance::OneWay
+            CoverageFact::OneWay
         } else if peers().any(is_cut) {
-            if peers().all(is_cut) { Circumstance::Isolated } else { Circumstance::PartlyCut }
+            if peers().all(is_cut) { CoverageFact::Isolated } else { CoverageFact::PartlyCut }
         } else if peers().count() + 1 < self.servers.len() {
-            Circumstance::PeerDown
+            CoverageFact::PeerDown
         } else if peers().any(|one| peers().any(|other| one != other && !self.passes(one, other))) {
-            Circumstance::OthersCut
+            CoverageFact::OthersCut
         } else {
-            Circumstance::Connected
+            CoverageFact::Connected
         }
     }
 }
@@ -193,7 +193,7 @@ impl Server {
         let has_led = self.shown.role == Role::Leader;
         act(&mut self.shown);
         if has_led && self.shown.role != Role::Leader {
-            self.change = Some((Circumstance::Deposed, now()));
+            self.change = Some((CoverageFact::Deposed, now()));
         }
     }
 }

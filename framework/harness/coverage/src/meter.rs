@@ -6,7 +6,7 @@ use std::sync::Arc;
 use lab_cluster::{ClientRequest, Event, Observer, ServerEvent};
 use lab_history::Action;
 use lab_messages::{Label, Parties, Party, Rpc, ServerId, Transit};
-use lab_record::coverage::{Circumstance, Combination, Coverage};
+use lab_record::coverage::{Coverage, CoverageFact, CoveragePoint};
 use labrpc_host::Stage;
 use parking_lot::Mutex;
 
@@ -26,7 +26,7 @@ struct Observed {
     /// clients.
     waiting: Option<BTreeMap<usize, bool>>,
     /// For each event so far, the set of facts that held then.
-    moments: BTreeSet<Combination>,
+    moments: BTreeSet<CoveragePoint>,
 }
 
 impl Meter {
@@ -34,10 +34,10 @@ impl Meter {
     pub fn coverage(&self) -> Coverage {
         let mut points = Vec::new();
         for moment in &self.0.lock().moments {
-            let all: Vec<Circumstance> = moment.circumstances().collect();
+            let all: Vec<CoverageFact> = moment.facts().collect();
             for (third, last) in all.iter().enumerate() {
                 for (second, middle) in all[..third].iter().enumerate() {
-                    let pair = Combination::default().with(*middle).with(*last);
+                    let pair = CoveragePoint::default().with(*middle).with(*last);
                     points.push(pair);
                     points.extend(all[..second].iter().map(|first| pair.with(*first)));
                 }
@@ -71,7 +71,7 @@ impl Observed {
             Event::Group(members) => self.groups.push(Group::new(members)),
             Event::Server(server, event) => {
                 if matches!(event, ServerEvent::Crashes) {
-                    self.add_moment(server, Circumstance::Crash);
+                    self.add_moment(server, CoverageFact::Crash);
                 }
                 let extensions = &self.groups[server.group.0].extensions;
                 if let Some(call) = extensions.call_of(server.number, &event) {
@@ -111,13 +111,13 @@ impl Observed {
                 self.see_raft(transit, Some(from), to);
             }
             (_, Party::Test) => self.see_raft(transit, None, to),
-            (Stage::DuplicateDispatched, _) => self.add_moment(to, Circumstance::RepeatedRequest),
+            (Stage::DuplicateDispatched, _) => self.add_moment(to, CoverageFact::RepeatedRequest),
             (Stage::RequestDispatched, Party::Client(_)) => {
-                self.add_moment(to, Circumstance::ClientRequest);
+                self.add_moment(to, CoverageFact::ClientRequest);
             }
-            (Stage::RequestDispatched, _) => self.add_moment(to, Circumstance::GroupRequest),
+            (Stage::RequestDispatched, _) => self.add_moment(to, CoverageFact::GroupRequest),
             (Stage::ReplyDelivered, Party::Server(from)) => {
-                self.add_moment(from, Circumstance::GroupReply);
+                self.add_moment(from, CoverageFact::GroupReply);
                 if let [Some(one), Some(other)] = [from, to].map(|it| self.shard_group(it)) {
                     self.moves.see_reply(one, other);
                 }
@@ -134,19 +134,19 @@ impl Observed {
             (Stage::RequestSent, Some(from)) => group.see_request(from.number, rpc),
             (Stage::ReplySent, _) => group.see_reply(to.number, rpc, &transit.reply()),
             (Stage::ReplyDelivered, Some(from)) if group.is_old_for(from.number, rpc) => {
-                self.add_moment(from, Circumstance::OldReply);
+                self.add_moment(from, CoverageFact::OldReply);
             }
             (Stage::ReplyDelivered, Some(from)) if rpc == Rpc::PreVote => {
-                self.add_moment(from, Circumstance::PreVoteReply);
+                self.add_moment(from, CoverageFact::PreVoteReply);
             }
-            (Stage::ReplyDelivered, Some(from)) => self.add_moment(from, Circumstance::Reply),
+            (Stage::ReplyDelivered, Some(from)) => self.add_moment(from, CoverageFact::Reply),
             (Stage::RequestDispatched | Stage::DuplicateDispatched, _) => {
                 let event = match rpc {
-                    _ if group.is_old_for(to.number, rpc) => Circumstance::OldRequest,
-                    _ if rpc.is_heartbeat() => Circumstance::Heartbeat,
-                    Rpc::Append { .. } => Circumstance::Entries,
-                    Rpc::Snapshot { .. } => Circumstance::Snapshot,
-                    Rpc::Vote { .. } | Rpc::PreVote => Circumstance::VoteRequest,
+                    _ if group.is_old_for(to.number, rpc) => CoverageFact::OldRequest,
+                    _ if rpc.is_heartbeat() => CoverageFact::Heartbeat,
+                    Rpc::Append { .. } => CoverageFact::Entries,
+                    Rpc::Snapshot { .. } => CoverageFact::Snapshot,
+                    Rpc::Vote { .. } | Rpc::PreVote => CoverageFact::VoteRequest,
                     Rpc::Other => return,
                 };
                 self.add_moment(to, event);
@@ -162,19 +162,19 @@ impl Observed {
         }
     }
 
-    fn add_moment(&mut self, server: ServerId, event: Circumstance) {
-        let mut moment = self.groups[server.group.0].circumstances_of(server.number, event);
+    fn add_moment(&mut self, server: ServerId, event: CoverageFact) {
+        let mut moment = self.groups[server.group.0].facts_of(server.number, event);
         if let Some(waiting) = &self.waiting {
             let waits = |is_read| waiting.values().any(|reads| *reads == is_read);
             moment = moment.with(match (waits(true), waits(false)) {
-                (false, false) => Circumstance::NoClient,
-                (true, false) => Circumstance::Readers,
-                (false, true) => Circumstance::Writers,
-                (true, true) => Circumstance::ReadersAndWriters,
+                (false, false) => CoverageFact::NoClient,
+                (true, false) => CoverageFact::Readers,
+                (false, true) => CoverageFact::Writers,
+                (true, true) => CoverageFact::ReadersAndWriters,
             });
         }
         if let Some(id) = self.shard_group(server) {
-            moment = self.moves.add_circumstances(id, moment);
+            moment = self.moves.add_facts(id, moment);
         }
         self.moments.insert(moment);
     }

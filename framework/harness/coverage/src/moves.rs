@@ -3,7 +3,7 @@
 
 use std::collections::BTreeSet;
 
-use lab_record::coverage::{Circumstance, Combination};
+use lab_record::coverage::{CoverageFact, CoveragePoint};
 use labapi::{Config, GroupId, NO_GROUP};
 
 #[derive(Default)]
@@ -38,19 +38,19 @@ impl Moves {
         self.open.retain(|it| ![(one, other), (other, one)].contains(&(it.giver, it.receiver)));
     }
 
-    pub(crate) fn add_circumstances(&self, group: GroupId, moment: Combination) -> Combination {
+    pub(crate) fn add_facts(&self, group: GroupId, moment: CoveragePoint) -> CoveragePoint {
         let Some(oldest) = self.open.iter().find(|it| [it.giver, it.receiver].contains(&group))
         else {
-            return moment.with(Circumstance::NoMove);
+            return moment.with(CoverageFact::NoMove);
         };
         let side = match (oldest.giver == group, oldest.is_return) {
-            (true, _) => Circumstance::Gives,
-            (false, false) => Circumstance::Receives,
-            (false, true) => Circumstance::GetsBack,
+            (true, _) => CoverageFact::Gives,
+            (false, false) => CoverageFact::Receives,
+            (false, true) => CoverageFact::GetsBack,
         };
         let is_latest = oldest.config_number == self.latest.number;
         let configs =
-            if is_latest { Circumstance::LatestConfig } else { Circumstance::FurtherConfig };
+            if is_latest { CoverageFact::LatestConfig } else { CoverageFact::FurtherConfig };
         moment.with(side).with(configs)
     }
 }

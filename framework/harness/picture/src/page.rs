@@ -39,7 +39,7 @@ pub fn fill(html: &str, style: &str, script: &str, data: &str) -> String {
 
 impl Picture {
     /// The picture that [`page`] has written into this page.
-    pub fn of_page(page: &str) -> Option<Self> {
+    pub fn from_page(page: &str) -> Option<Self> {
         let (_, data) = page.split_once("<script type=\"application/json\" id=\"picture\">")?;
         Self::parse(data.split_once("</script>")?.0).ok()
     }

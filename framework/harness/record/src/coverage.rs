@@ -1,14 +1,14 @@
 //! The coverage points that a randomized test has reached.
 //!
-//! At each moment, at most one [`Circumstance`] of each [`Aspect`] holds for a server. A coverage point
-//! is a [`Combination`] of two or three of them, so nobody lists coverage points by hand.
+//! At each moment, at most one [`CoverageFact`] of each [`Aspect`] holds for a server. A coverage point
+//! is a [`CoveragePoint`] of two or three of them, so nobody lists coverage points by hand.
 
 use std::collections::BTreeMap;
 use std::fmt;
 
 use serde::{Deserialize, Serialize};
 
-macro_rules! circumstances {
+macro_rules! facts {
     ($($(#[$doc:meta])+ $aspect:ident { $($name:ident $(= $bit:literal)? $text:literal,)+ })+) => {
         /// A question about a server. Its answers exclude each other.
         #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -16,13 +16,13 @@ macro_rules! circumstances {
 
         /// Part of a coverage point: a fact about a server that any correct design shows.
         #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-        pub enum Circumstance { $($(#[doc = $text] $name $(= $bit)?,)+)+ }
+        pub enum CoverageFact { $($(#[doc = $text] $name $(= $bit)?,)+)+ }
 
-        impl Circumstance {
-            /// All circumstances, grouped by aspect.
+        impl CoverageFact {
+            /// All facts, grouped by aspect.
             pub const ALL: &[Self] = &[$($(Self::$name,)+)+];
 
-            /// The aspect that this circumstance belongs to.
+            /// The aspect that this fact belongs to.
             pub fn aspect(self) -> Aspect {
                 match self { $($(Self::$name)|+ => Aspect::$aspect,)+ }
             }
@@ -35,9 +35,9 @@ macro_rules! circumstances {
     };
 }
 
-// A record stores each circumstance as a bit, and may come from the battery of an earlier release.
-// So the bit of a circumstance must never change.
-circumstances! {
+// A record stores each fact as a bit, and may come from the battery of an earlier release.
+// So the bit of a fact must never change.
+facts! {
     /// The event of this moment.
     Event {
         Heartbeat "a heartbeat arrives",
@@ -60,7 +60,7 @@ circumstances! {
     /// The role in which the server last acted.
     Role {
         Follows = 12 "it follows",
-        Stands "it is a candidate",
+        Campaigns "it is a candidate",
         LeadsWithoutCommit "it leads, and has announced no commit of its term",
         Leads "it leads, and has announced a commit of its term",
         LeadsInVain "it leads, but a later term has a leader",
@@ -145,19 +145,19 @@ circumstances! {
     }
 }
 
-const _: () = assert!(Circumstance::ALL.len() <= u64::BITS as usize, "each needs a bit");
+const _: () = assert!(CoverageFact::ALL.len() <= u64::BITS as usize, "each needs a bit");
 
 /// A coverage point: facts that hold together.
 #[derive(
     Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize,
 )]
 #[serde(transparent)]
-pub struct Combination(u64);
+pub struct CoveragePoint(u64);
 
-impl Combination {
+impl CoveragePoint {
     /// Its facts, in the order of their aspects.
-    pub fn circumstances(self) -> impl Iterator<Item = Circumstance> {
-        Circumstance::ALL.iter().copied().filter(move |it| self.0 >> *it as u32 & 1 == 1)
+    pub fn facts(self) -> impl Iterator<Item = CoverageFact> {
+        CoverageFact::ALL.iter().copied().filter(move |it| self.0 >> *it as u32 & 1 == 1)
     }
 
     /// The number of its facts.
@@ -165,22 +165,22 @@ impl Combination {
         self.0.count_ones()
     }
 
-    /// Returns this combination with `circumstance` added.
+    /// Returns this combination with `fact` added.
     #[inline]
-    pub fn with(self, circumstance: Circumstance) -> Self {
-        Self(self.0 | 1 << circumstance as u32)
+    pub fn with(self, fact: CoverageFact) -> Self {
+        Self(self.0 | 1 << fact as u32)
     }
 }
 
-impl FromIterator<Circumstance> for Combination {
-    fn from_iter<I: IntoIterator<Item = Circumstance>>(circumstances: I) -> Self {
-        circumstances.into_iter().fold(Self::default(), Self::with)
+impl FromIterator<CoverageFact> for CoveragePoint {
+    fn from_iter<I: IntoIterator<Item = CoverageFact>>(facts: I) -> Self {
+        facts.into_iter().fold(Self::default(), Self::with)
     }
 }
 
-impl fmt::Display for Combination {
+impl fmt::Display for CoveragePoint {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(&self.circumstances().map(Circumstance::words).collect::<Vec<_>>().join("; "))
+        f.write_str(&self.facts().map(CoverageFact::words).collect::<Vec<_>>().join("; "))
     }
 }
 
@@ -191,7 +191,7 @@ pub struct Coverage {
     /// The number of trials.
     pub trial_count: u64,
     /// Each coverage point, with the number of trials that have reached it.
-    pub reached: BTreeMap<Combination, u64>,
+    pub reached: BTreeMap<CoveragePoint, u64>,
 }
 
 impl Coverage {
@@ -208,11 +208,11 @@ impl Coverage {
     }
 
     /// The pairs that no trial has reached, although trials have reached each of their facts.
-    pub fn missed_pairs(&self) -> Vec<Combination> {
-        let all = Combination(self.reached.keys().fold(0, |all, situation| all | situation.0));
-        let pairs = all.circumstances().flat_map(|first| {
-            let later = all.circumstances().filter(move |it| first.aspect() < it.aspect());
-            later.map(move |second| Combination::from_iter([first, second]))
+    pub fn missed_pairs(&self) -> Vec<CoveragePoint> {
+        let all = CoveragePoint(self.reached.keys().fold(0, |all, situation| all | situation.0));
+        let pairs = all.facts().flat_map(|first| {
+            let later = all.facts().filter(move |it| first.aspect() < it.aspect());
+            later.map(move |second| CoveragePoint::from_iter([first, second]))
         });
         pairs.filter(|pair| !self.reached.contains_key(pair)).collect()
     }
@@ -224,8 +224,8 @@ mod tests {
 
     #[test]
     fn the_released_bits_keep_their_meaning() {
-        let released = [Circumstance::Crash, Circumstance::Follows, Circumstance::FurtherConfig];
+        let released = [CoverageFact::Crash, CoverageFact::Follows, CoverageFact::FurtherConfig];
         assert_eq!(released.map(|it| it as u32), [11, 12, 44]);
-        assert!(Circumstance::ALL.iter().all(|it| (*it as u32) < u64::BITS));
+        assert!(CoverageFact::ALL.iter().all(|it| (*it as u32) < u64::BITS));
     }
 }

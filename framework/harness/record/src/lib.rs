@@ -47,13 +47,10 @@ pub use failure::{
 pub use letters::{LETTERS, Letter, lab_page};
 pub use overload::{MissedLimit, OWN_THREADS_MIN, Overload, SPIKE};
 pub use protocol::accept::{Ordered, VARIABLE, accept};
-pub use protocol::order::{Clock, Order, STUCK_IN_DEBUG};
-pub use protocol::record::{Figures, Finding, Outcome, RECORD_BYTES_MAX, Record, RecordError};
+pub use protocol::order::{ClockKind, Order, STUCK_IN_DEBUG};
+pub use protocol::record::{Figures, RECORD_BYTES_MAX, Record, RecordError, RunSummary, Verdict};
 pub use protocol::variables::{VariableChange, Variables};
 
 /// The version of orders and records. Raise it when a field changes its meaning. A battery refuses
 /// orders with any other.
 pub const VERSION: u32 = 10;
-
-/// The earlier name of [`Overload`].
-pub type Lateness = Overload;

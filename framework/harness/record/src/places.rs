@@ -14,7 +14,7 @@ pub fn is_project(workspace: &Path) -> bool {
 }
 
 /// Whether `file` belongs to neither the lab nor the standard library.
-pub fn is_of_submission(file: &str) -> bool {
+pub fn is_submission_file(file: &str) -> bool {
     let folders: Vec<&str> = file.split(['/', '\\']).collect();
     let is_of_lab = |rest: &[&str]| {
         let name = rest[0].split('-').next();
@@ -43,7 +43,7 @@ pub fn are_of_one_crate(one: &str, other: &str) -> bool {
 
 /// Whether `file` belongs to the harness or the scenarios of this build. Verdicts depend on the
 /// answer, so a folder of the same name inside a submission does not count.
-pub fn is_of_battery(file: &str) -> bool {
+pub fn is_battery_file(file: &str) -> bool {
     is_in_battery_of(file!(), file)
 }
 
@@ -79,7 +79,7 @@ mod tests {
             ("/git/framework/harness/record/src/places.rs", "/git/tests/src/a.rs"),
             (&packaged("lab-record"), &packaged("lab-new")),
         ] {
-            assert!(is_in_battery_of(own, file) && !is_of_submission(file), "{file}");
+            assert!(is_in_battery_of(own, file) && !is_submission_file(file), "{file}");
         }
     }
 
@@ -91,14 +91,14 @@ mod tests {
             "lab-2/src/lib.rs",
             "library-2/src/lib.rs",
         ] {
-            assert!(!is_of_battery(file) && is_of_submission(file), "{file}");
+            assert!(!is_battery_file(file) && is_submission_file(file), "{file}");
         }
         assert!(
-            !is_of_battery("raft/src/harness/new/src/a.rs"),
+            !is_battery_file("raft/src/harness/new/src/a.rs"),
             "a student has made these folders"
         );
         for file in ["harness/src/a.rs", "raft/src/framework/harness/src/a.rs", "raft/src/a.rs"] {
-            assert!(!is_of_battery(file), "{file}");
+            assert!(!is_battery_file(file), "{file}");
         }
     }
 }

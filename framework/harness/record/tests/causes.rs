@@ -1,7 +1,7 @@
 //! Failures with one cause are one group, and other failures are not in it.
 
 use lab_record::{
-    EarlierViolation, Excerpt, Fact, FactKind, Failure, Minor, MinorKind, Outcome, RuleText, causes,
+    EarlierViolation, Excerpt, Fact, FactKind, Failure, Minor, MinorKind, RuleText, Verdict, causes,
 };
 
 fn failure(symptom: &str, broken: Option<&str>, guess: Option<&str>, fact_count: usize) -> Failure {
@@ -10,7 +10,7 @@ fn failure(symptom: &str, broken: Option<&str>, guess: Option<&str>, fact_count:
         broken: broken.map(rule),
         guesses: guess.map(rule).into_iter().collect(),
         facts: vec![Fact::new(FactKind::Seen, "a fact"); fact_count],
-        ..Failure::new("2C::x", Outcome::Fail, symptom)
+        ..Failure::new("2C::x", Verdict::Fail, symptom)
     }
 }
 
@@ -147,7 +147,7 @@ fn a_failure_quotes_only_rust_files_of_the_project() {
 
 #[test]
 fn the_last_words_of_the_watchdog_become_the_headline() {
-    let mut failure = Failure::new("2A::x", Outcome::Aborted, "signal 6");
+    let mut failure = Failure::new("2A::x", Verdict::Aborted, "signal 6");
     assert_eq!(failure.take_last_output("seed 7 under the Virtual clock: all is well"), None);
     assert_eq!(failure.symptom, "signal 6");
     let output = "a line\nseed 7 under the Virtual clock: a lab thread reaches no scheduling point\n  it is at raft/src/a.rs:3, in f\n";

@@ -4,12 +4,12 @@
 use std::time::Duration;
 
 use lab_record::{
-    Clock, Fact, FactKind, Failure, Figures, Finding, Note, Order, Outcome, Overload,
-    RECORD_BYTES_MAX, Record, RecordError, VERSION,
+    ClockKind, Fact, FactKind, Failure, Figures, Note, Order, Overload, RECORD_BYTES_MAX, Record,
+    RecordError, RunSummary, VERSION, Verdict,
 };
 
 fn order() -> Order {
-    Order::new("3f9a".to_owned(), "2B::rejoin".to_owned(), Clock::Virtual, 7719)
+    Order::new("3f9a".to_owned(), "2B::rejoin".to_owned(), ClockKind::Virtual, 7719)
 }
 
 fn order_with_picture() -> Order {
@@ -18,7 +18,7 @@ fn order_with_picture() -> Order {
     order
 }
 
-fn pass() -> Finding {
+fn pass() -> RunSummary {
     let figures = Figures {
         time: Duration::from_millis(4500),
         peer_count: 3,
@@ -26,7 +26,7 @@ fn pass() -> Finding {
         byte_count: 63_343,
         command_count: 4,
     };
-    Finding { outcome: Outcome::Pass, figures, ..Finding::default() }
+    RunSummary { outcome: Verdict::Pass, figures, ..RunSummary::default() }
 }
 
 /// The line of a passing record, with `from` replaced by `to` once.
@@ -42,7 +42,7 @@ fn refusal(bytes: impl AsRef<[u8]>) -> String {
 
 #[test]
 fn a_record_is_read_as_it_was_written() {
-    let finding = Finding {
+    let summary = RunSummary {
         notes: vec![Note::remark("lock hazard"), Note::OtherSeed],
         event_hash: Some(u64::MAX),
         lateness: Some(Overload {
@@ -52,14 +52,14 @@ fn a_record_is_read_as_it_was_written() {
         }),
         ..pass()
     };
-    let record = Record::answer(&order(), finding);
+    let record = Record::answer(&order(), summary);
     let read = Record::parse(record.to_line().as_bytes(), &order()).expect("an honest record");
     assert_eq!(read, record, "the record changed");
 
-    let failed = Finding::not_passed(Failure::new("2B::rejoin", Outcome::Fail, "a symptom"));
+    let failed = RunSummary::not_passed(Failure::new("2B::rejoin", Verdict::Fail, "a symptom"));
     let record = Record::answer(&order(), failed.clone());
     let read = Record::parse(record.to_line().as_bytes(), &order()).expect("an honest record");
-    assert_eq!(read.finding, failed, "the failure changed");
+    assert_eq!(read.summary, failed, "the failure changed");
 }
 
 #[test]
@@ -114,13 +114,13 @@ fn a_failure_of_any_length_fits_into_a_record() {
     let failure = Failure {
         facts: vec![Fact::new(FactKind::Seen, &long); 300],
         servers: vec![long.clone(); 100],
-        ..Failure::new("2B::rejoin", Outcome::Fail, &long)
+        ..Failure::new("2B::rejoin", Verdict::Fail, &long)
     };
     let notes = vec![Note::remark("\u{1}".repeat(3000)); 100];
     let line =
-        Record::answer(&order(), Finding { notes, ..Finding::not_passed(failure) }).to_line();
+        Record::answer(&order(), RunSummary { notes, ..RunSummary::not_passed(failure) }).to_line();
     let read = Record::parse(line.as_bytes(), &order()).expect("the failure was shortened");
-    let text = read.finding.failure.expect("a failure").to_string();
+    let text = read.summary.failure.expect("a failure").to_string();
     assert!(text.contains("too long for a record)"), "it does not say that it was shortened");
 }
 

@@ -5,7 +5,7 @@ use std::ffi::OsString;
 use std::num::NonZeroU32;
 
 use clap::Parser;
-use lab_record::Clock;
+use lab_record::ClockKind;
 use libtest_mimic::{Arguments, ColorSetting, FormatSetting};
 
 /// The text of `--help`.
@@ -19,7 +19,7 @@ pub(crate) struct Args {
     /// The filters after the first one.
     more_filters: Vec<String>,
     #[arg(long)]
-    clock: Option<Clock>,
+    clock: Option<ClockKind>,
     #[arg(long)]
     pub(crate) seed: Option<u64>,
     #[arg(long)]
@@ -80,7 +80,7 @@ impl Args {
         HELP
     }
 
-    pub(crate) fn clock(&self) -> Clock {
+    pub(crate) fn clock(&self) -> ClockKind {
         self.clock.unwrap_or_default()
     }
 

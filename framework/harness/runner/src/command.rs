@@ -4,7 +4,7 @@ use std::io::{self, Write};
 use std::process::ExitCode;
 
 use lab_cluster::Submission;
-use lab_record::{Clock, Outcome};
+use lab_record::{ClockKind, Verdict};
 
 use crate::args::{Args, NotRun};
 use crate::closing_line::Legend;
@@ -95,11 +95,11 @@ fn run_here(battery: Battery<'_>, args: &Args, submission: Submission, replay: R
             legend.print_for(&run.text());
         }
         print!("{}", run.text());
-        if run.verdict() != Outcome::Pass || args.libtest.show_output {
+        if run.verdict() != Verdict::Pass || args.libtest.show_output {
             // A replay is the same run only if the framework version and the event hash match.
             let hash = match replay.clock {
-                Clock::Virtual => format!(", event hash {:016x}", run.event_hash),
-                Clock::Real => String::new(),
+                ClockKind::Virtual => format!(", event hash {:016x}", run.event_hash),
+                ClockKind::Real => String::new(),
             };
             println!("version framework {}{hash}", env!("CARGO_PKG_VERSION"));
         }
@@ -107,7 +107,7 @@ fn run_here(battery: Battery<'_>, args: &Args, submission: Submission, replay: R
         if args.as_child {
             process::send_to_parent(&run, replay.clock);
         }
-        if run.verdict() != Outcome::Pass {
+        if run.verdict() != Verdict::Pass {
             // The picture of a longer run has no state, and takes several times as long as the run.
             let steps_max = if args.as_child { STEPS_WITH_STATE_MAX } else { u64::MAX };
             println!("picture {}", picture::write(&runner, &run, steps_max));

@@ -3,10 +3,9 @@
 use lab_cluster::{Findings, ServerStatus};
 use lab_diagnosis::{Diagnosis, RuleId};
 use lab_picture::{Standing, micros};
-use lab_record::places::is_of_submission;
+use lab_record::places::is_submission_file;
 use lab_record::{
-    Clock, EarlierViolation, Fact, FactKind, MissedLimit, Outcome as Verdict, Overload, RuleText,
-    Step,
+    ClockKind, EarlierViolation, Fact, FactKind, MissedLimit, Overload, RuleText, Step, Verdict,
 };
 use lab_rules::{Breach, Severity, Violation, VoterHistory, rule, seconds};
 use labrt_host::{RunError, RunErrorKind, RuntimeWarning};
@@ -25,7 +24,7 @@ const STEPS_MAX: usize = 20;
 
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Replay {
-    pub(crate) clock: Clock,
+    pub(crate) clock: ClockKind,
     pub(crate) seed: u64,
 }
 
@@ -289,7 +288,7 @@ fn frame(line: &str) -> Fact {
 /// the submission.
 fn cited(kind: FactKind, text: &str) -> Fact {
     let mut fact = Fact::citing(kind, text);
-    fact.source.take_if(|source| !is_of_submission(source));
+    fact.source.take_if(|source| !is_submission_file(source));
     fact
 }
 
@@ -320,8 +319,8 @@ fn server(status: &ServerStatus, tells_applied: bool) -> String {
     format!("{}{applied}{standing}", status.shown.seen)
 }
 
-fn locks(failure: &RunError, clock: Clock) -> Vec<String> {
-    if clock == Clock::Real {
+fn locks(failure: &RunError, clock: ClockKind) -> Vec<String> {
+    if clock == ClockKind::Real {
         return vec!["not known: only the virtual clock sees them".to_owned()];
     }
     let holding = failure.threads.iter().filter(|thread| !thread.holds.is_empty());

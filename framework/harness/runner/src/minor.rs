@@ -63,7 +63,7 @@ impl Runner<'_> {
         if let Some(failure) = run.failure_mut()
             && self.config.clock == Clock::Virtual
         {
-            let replay = Replay { clock: lab_record::Clock::Virtual, seed: self.config.seed };
+            let replay = Replay { clock: lab_record::ClockKind::Virtual, seed: self.config.seed };
             failure.replay = replay.command(self.test);
         }
         run

@@ -18,8 +18,8 @@ pub(crate) fn from_violation(warning: &Violation, battery: Battery<'_>) -> Note 
     }
 }
 
-pub(crate) fn from_runtime(finding: &RuntimeWarning) -> Note {
-    let RuntimeWarning { kind, thread, machine, at, count, .. } = finding;
+pub(crate) fn from_runtime(warning: &RuntimeWarning) -> Note {
+    let RuntimeWarning { kind, thread, machine, at, count, .. } = warning;
     let rule = match kind {
         WarningKind::WaitUnderLock { .. } => Some("L4"),
         WarningKind::ForgottenNotify { .. } => Some("S2"),

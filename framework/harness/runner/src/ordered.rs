@@ -4,7 +4,7 @@
 use std::process::ExitCode;
 
 use lab_cluster::Submission;
-use lab_record::{Failure, FailureKind, Finding, Order, Ordered, Outcome};
+use lab_record::{Failure, FailureKind, Order, Ordered, RunSummary, Verdict};
 use lab_trace::Purpose;
 
 use crate::test::Battery;
@@ -28,21 +28,21 @@ fn complete(
     battery: Battery<'_>,
     submission: Submission,
 ) -> Result<ExitCode, String> {
-    let finding = ordered.apart(|order| run(order, battery, submission)).unwrap_or_else(|error| {
+    let summary = ordered.apart(|order| run(order, battery, submission)).unwrap_or_else(|error| {
         let message = format!("the system has no thread for the run: {error}");
-        let failure = Failure::new(&ordered.order().test, Outcome::Inconclusive, message);
-        Finding::not_passed(failure.with_kind(FailureKind::Overloaded))
+        let failure = Failure::new(&ordered.order().test, Verdict::Inconclusive, message);
+        RunSummary::not_passed(failure.with_kind(FailureKind::Overloaded))
     });
-    let passed = finding.outcome == Outcome::Pass;
-    ordered.complete(finding).map_err(|error| format!("the record cannot be sent: {error}"))?;
+    let passed = summary.outcome == Verdict::Pass;
+    ordered.complete(summary).map_err(|error| format!("the record cannot be sent: {error}"))?;
     Ok(if passed { ExitCode::SUCCESS } else { ExitCode::FAILURE })
 }
 
-fn run(order: &Order, battery: Battery<'_>, submission: Submission) -> Finding {
+fn run(order: &Order, battery: Battery<'_>, submission: Submission) -> RunSummary {
     let Some(test) = battery.tests.iter().find(|test| test.name == order.test) else {
         let message = format!("the battery has no test `{}`", order.test);
-        let failure = Failure::new(&order.test, Outcome::FrameworkError, message);
-        return Finding::not_passed(failure.with_kind(FailureKind::LabError));
+        let failure = Failure::new(&order.test, Verdict::FrameworkError, message);
+        return RunSummary::not_passed(failure.with_kind(FailureKind::LabError));
     };
     let test = &test.with_trials_max(order.trials_max);
     let config = &config(order.clock, order.seed);
@@ -57,10 +57,10 @@ fn run(order: &Order, battery: Battery<'_>, submission: Submission) -> Finding {
         let run = runner.run();
         if run.verdict().is_failure() && !run.shows_harm() {
             let message = "the run failed without harm".to_owned();
-            let failure = Failure::new(test.name, Outcome::Inconclusive, message);
-            return Finding::not_passed(failure.with_kind(FailureKind::Stopped));
+            let failure = Failure::new(test.name, Verdict::Inconclusive, message);
+            return RunSummary::not_passed(failure.with_kind(FailureKind::Stopped));
         }
-        return run.finding(order.clock);
+        return run.summary(order.clock);
     }
     let (run, picture) = if order.picture {
         let (run, picture) = runner.run_with_picture();
@@ -68,11 +68,11 @@ fn run(order: &Order, battery: Battery<'_>, submission: Submission) -> Finding {
     } else {
         (runner.run(), None)
     };
-    let mut finding = Finding { picture, ..run.finding(order.clock) };
+    let mut summary = RunSummary { picture, ..run.summary(order.clock) };
     if order.variables && run.verdict().is_failure() {
         let trace = runner.trace_of(run.trial, Purpose::Variables);
         let drawn = lab_drawing::labels(&trace);
-        finding.variables = trace.into_variables().map(|it| lab_record::Variables { drawn, ..it });
+        summary.variables = trace.into_variables().map(|it| lab_record::Variables { drawn, ..it });
     }
-    finding
+    summary
 }

@@ -1,6 +1,6 @@
 //! Distinguishes a panic of the battery from a panic of the submission, by its source location.
 
-use lab_record::places::is_of_battery;
+use lab_record::places::is_battery_file;
 use labrt_host::{RunError, RunErrorKind};
 
 /// The location of a panic, as `file:line:column`. `None` for any other failure.
@@ -20,5 +20,5 @@ pub(crate) fn is_own_panic(failure: &RunError) -> bool {
     // A thread without a machine never runs the submission's code, so its panic in std is the
     // battery's.
     let is_in_std = place.contains("library/") && failure.machine.is_none();
-    is_of_battery(&place) && !calls_submission || is_in_std
+    is_battery_file(&place) && !calls_submission || is_in_std
 }

@@ -8,7 +8,8 @@ use std::thread;
 use std::time::{Duration, Instant};
 
 use lab_record::{
-    Clock, Fact, FactKind, Failure, FailureKind, Finding, Outcome, STUCK_IN_DEBUG, busy_loop_notice,
+    ClockKind, Fact, FactKind, Failure, FailureKind, RunSummary, STUCK_IN_DEBUG, Verdict,
+    busy_loop_notice,
 };
 use parking_lot::Mutex;
 use serde::{Deserialize, Serialize};
@@ -25,7 +26,7 @@ const RESULT_MARK: &str = "\u{1e}result ";
 /// The result of a test in a child process.
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
 pub(crate) struct TestResult {
-    pub(crate) finding: Finding,
+    pub(crate) summary: RunSummary,
     /// The last line of a test that passed, with its statistics.
     pub(crate) closing_line: String,
     /// The output of the process. It ends with the text of the failure, if there is one.
@@ -46,9 +47,9 @@ const _: () = assert!(STUCK_IN_DEBUG == labrt_host::watch::STUCK_IN_DEBUG);
 const PROCESS_LIMIT: Duration = Duration::from_secs(660);
 
 /// Prints the result of a run for the process that started this one.
-pub(crate) fn send_to_parent(run: &TestRun, clock: Clock) {
+pub(crate) fn send_to_parent(run: &TestRun, clock: ClockKind) {
     let closing_line = run.text().lines().last().unwrap_or_default().to_owned();
-    let result = TestResult { finding: run.finding(clock), closing_line, printed: String::new() };
+    let result = TestResult { summary: run.summary(clock), closing_line, printed: String::new() };
     let json = serde_json::to_string(&result).expect("strings and numbers are always JSON");
     println!("{RESULT_MARK}{json}");
 }
@@ -71,13 +72,13 @@ fn attempt(test: &Test, replay: Replay, is_shown: bool, settings: Settings) -> T
             let symptom = format!("the test's process cannot be run: {error}");
             return without_result(
                 "",
-                failure(Outcome::FrameworkError, FailureKind::LabError, symptom),
+                failure(Verdict::FrameworkError, FailureKind::LabError, symptom),
             );
         }
     };
     let mut printed = if is_shown { String::new() } else { output.clone() };
-    let aborted = |symptom: String| failure(Outcome::Aborted, FailureKind::ProcessEnded, symptom);
-    let has_recorded_state = !settings.omits_state && replay.clock == Clock::Virtual;
+    let aborted = |symptom: String| failure(Verdict::Aborted, FailureKind::ProcessEnded, symptom);
+    let has_recorded_state = !settings.omits_state && replay.clock == ClockKind::Virtual;
     if has_recorded_state && status.and_then(|it| it.code()) == Some(STUCK_IN_DEBUG) {
         return attempt(test, replay, is_shown, Settings { omits_state: true, ..settings });
     }
@@ -85,13 +86,13 @@ fn attempt(test: &Test, replay: Replay, is_shown: bool, settings: Settings) -> T
         let symptom = format!("its process did not end within {} s", PROCESS_LIMIT.as_secs());
         return without_result(
             &printed,
-            failure(Outcome::Aborted, FailureKind::WallLimit, symptom),
+            failure(Verdict::Aborted, FailureKind::WallLimit, symptom),
         );
     };
     let code = status.code().and_then(|code| u8::try_from(code).ok());
     match (result, code) {
         (Some(result), Some(PASSED)) => TestResult { printed, ..result },
-        (Some(result), _) if result.finding.outcome != Outcome::Pass => {
+        (Some(result), _) if result.summary.outcome != Verdict::Pass => {
             if code != Some(NOT_PASSED) {
                 printed.push_str("picture none: the process ended while it was made");
             }
@@ -118,7 +119,7 @@ fn attempt(test: &Test, replay: Replay, is_shown: bool, settings: Settings) -> T
 /// The result of a child process that reported no result of its own.
 fn without_result(printed: &str, failure: Failure) -> TestResult {
     let printed = format!("{printed}{failure}");
-    TestResult { finding: Finding::not_passed(failure), closing_line: String::new(), printed }
+    TestResult { summary: RunSummary::not_passed(failure), closing_line: String::new(), printed }
 }
 
 /// Whether the process died of an invalid memory access. Without the runtime's safety net, that is

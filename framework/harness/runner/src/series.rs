@@ -14,7 +14,7 @@ use rand::{RngExt, SeedableRng};
 
 use crate::test_run::{RunResult, TestRun};
 use crate::trial::Runner;
-use lab_record::Outcome as Verdict;
+use lab_record::Verdict;
 
 /// Drawn seeds are small, because people copy them.
 pub(crate) const SEED_LIMIT: u64 = 1_000_000_000;

@@ -38,7 +38,7 @@ pub(crate) fn run_all(
         Trial::test(test.name, move || {
             let result = run_in_child(&test, replay, is_shown);
             results.lock().insert(test.name, result.clone());
-            match result.finding.failure {
+            match result.summary.failure {
                 None => Ok(()),
                 Some(failure) if has_summary && failure.is_unwritten() => {
                     Err(Failed::without_message())
@@ -74,8 +74,8 @@ fn print_passes(results: &[(&Test, &TestResult)], libtest: &Arguments) {
     let width = results.iter().map(|(test, _)| test.name.len()).max().unwrap_or_default();
     let mut warned: Vec<&Note> = Vec::new();
     let mut legend = Legend::default();
-    for (Test { name, .. }, TestResult { finding, closing_line, printed }) in results {
-        if finding.failure.is_some() {
+    for (Test { name, .. }, TestResult { summary, closing_line, printed }) in results {
+        if summary.failure.is_some() {
             continue;
         }
         legend.print_for(closing_line);
@@ -83,7 +83,7 @@ fn print_passes(results: &[(&Test, &TestResult)], libtest: &Arguments) {
             println!("---- {name} ----\n{printed}");
         } else if !libtest.nocapture {
             println!("{name:width$}{closing_line}");
-            for note in &finding.notes {
+            for note in &summary.notes {
                 let matters = matches!(note, Note::Warning { .. } | Note::ChecksOff { .. });
                 if matters && !warned.contains(&note) {
                     warned.push(note);

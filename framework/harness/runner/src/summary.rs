@@ -11,7 +11,7 @@ use crate::test::{Battery, Test};
 pub(crate) fn summary(results: &[(&Test, &TestResult)], battery: Battery<'_>) -> String {
     let (failures, printed): (Vec<&Failure>, Vec<&str>) = results
         .iter()
-        .filter_map(|(_, it)| Some((it.finding.failure.as_ref()?, it.printed.trim_end())))
+        .filter_map(|(_, it)| Some((it.summary.failure.as_ref()?, it.printed.trim_end())))
         .filter(|(failure, _)| !failure.is_unwritten())
         .unzip();
     let causes = causes(&failures, |_| ());
@@ -36,7 +36,7 @@ pub(crate) fn summary(results: &[(&Test, &TestResult)], battery: Battery<'_>) ->
 /// Formats the last lines if tests have reached code that is not written yet. They name the first
 /// such place.
 pub(crate) fn missing_code(results: &[(&Test, &TestResult)]) -> String {
-    let failures = results.iter().filter_map(|(_, it)| it.finding.failure.as_ref());
+    let failures = results.iter().filter_map(|(_, it)| it.summary.failure.as_ref());
     let unwritten: Vec<_> = failures.filter(|it| it.is_unwritten()).collect();
     let mut text = String::new();
     // A single test has already printed its whole failure, so it needs no count.
@@ -69,13 +69,13 @@ fn penalty(failures: &[&Failure], battery: Battery<'_>) -> String {
 
 #[cfg(test)]
 mod tests {
-    use lab_record::Outcome;
+    use lab_record::Verdict;
 
     use super::*;
 
     fn penalty_of(tests: &[&str]) -> String {
         let failures: Vec<_> =
-            tests.iter().map(|it| Failure::new(*it, Outcome::Fail, "")).collect();
+            tests.iter().map(|it| Failure::new(*it, Verdict::Fail, "")).collect();
         let points = |test: &str| test.starts_with("2A").then_some(5.0);
         penalty(&Vec::from_iter(&failures), Battery { tests: &[], points })
     }

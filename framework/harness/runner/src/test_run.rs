@@ -5,7 +5,7 @@ use std::mem::discriminant;
 
 use lab_cluster::{Findings, Trial};
 use lab_record::coverage::Coverage;
-use lab_record::{Clock, Failure, Figures, Minor, Note, Outcome as Verdict, Overload};
+use lab_record::{ClockKind, Failure, Figures, Minor, Note, Overload, Verdict};
 use lab_rules::Breach;
 use lab_trace::Selection;
 
@@ -138,15 +138,15 @@ impl TestRun {
     }
 
     /// The result in the form that is sent to the grader or the parent process.
-    pub(crate) fn finding(&self, clock: Clock) -> lab_record::Finding {
+    pub(crate) fn summary(&self, clock: ClockKind) -> lab_record::RunSummary {
         let has_passed = matches!(self.result, RunResult::Passed);
-        lab_record::Finding {
+        lab_record::RunSummary {
             outcome: self.verdict(),
             failure: self.failure().cloned(),
             panicked: matches!(self.result, RunResult::Panicked { is_first: true, .. }),
             notes: self.notes.clone(),
             figures: if has_passed { self.findings.figures } else { Figures::default() },
-            event_hash: (clock == Clock::Virtual).then_some(self.event_hash),
+            event_hash: (clock == ClockKind::Virtual).then_some(self.event_hash),
             lateness: self.overload,
             picture: None,
             variables: None,

@@ -8,7 +8,7 @@ use lab_cluster::{
 use lab_coverage::Meter;
 use lab_diagnosis::{Diagnosis, Run};
 use lab_record::coverage::Coverage;
-use lab_record::{Clock, OWN_THREADS_MIN, Outcome as Verdict, Overload};
+use lab_record::{ClockKind, OWN_THREADS_MIN, Overload, Verdict};
 use lab_rules::Breach;
 use lab_trace::{Prints, Trace};
 use labrt_host::{LockWatch, Outcome, RunConfig, RunError, RunErrorKind, run};
@@ -109,7 +109,7 @@ impl Runner<'_> {
                 labrt_host::fail("no submission passes a control");
             }
         });
-        outcome.warnings.retain(|finding| !finding.is_harmless);
+        outcome.warnings.retain(|warning| !warning.is_harmless);
         let own_cpu = cpu_time().saturating_sub(cpu_before);
         let overload = referee.overload(&outcome.report, own_cpu);
         if let Err(failure) = &mut outcome.result
@@ -147,8 +147,8 @@ impl Runner<'_> {
         };
         let Err(error) = &outcome.result else { return run };
         let clock = match outcome.report.clock {
-            labrt_host::Clock::Virtual => Clock::Virtual,
-            labrt_host::Clock::Real => Clock::Real,
+            labrt_host::Clock::Virtual => ClockKind::Virtual,
+            labrt_host::Clock::Real => ClockKind::Real,
         };
         let report = Report {
             test: self.test,
@@ -184,10 +184,10 @@ impl Runner<'_> {
 }
 
 /// The configuration of a run with this clock and seed.
-pub(crate) fn config(clock: Clock, seed: u64) -> RunConfig {
+pub(crate) fn config(clock: ClockKind, seed: u64) -> RunConfig {
     match clock {
-        Clock::Virtual => RunConfig::virtual_time(seed),
-        Clock::Real => RunConfig::real_time(seed),
+        ClockKind::Virtual => RunConfig::virtual_time(seed),
+        ClockKind::Real => RunConfig::real_time(seed),
     }
 }
 

@@ -1,10 +1,10 @@
 //! Formats the source locations of a submission.
 
-use lab_record::places::is_of_submission;
+use lab_record::places::is_submission_file;
 use labrt_host::Place;
 
 /// The place as `file:line`, if it is in the submission.
 pub fn line_of(place: Place) -> Option<String> {
-    is_of_submission(place.file())
+    is_submission_file(place.file())
         .then(|| format!("{}:{}", place.file().replace('\\', "/"), place.line()))
 }

@@ -4,7 +4,7 @@
 use std::sync::Arc;
 
 use lab_harness::rules::Breach;
-use lab_record::{Finding, Minor, MinorKind, Outcome};
+use lab_record::{Minor, MinorKind, RunSummary, Verdict};
 use lab_runner::{Battery, Runner, Settings};
 use lab_tests::{Submission, TESTS};
 use labapi::{ApplyMsg, NotLeader, Persister, Raft, Started, State};
@@ -64,8 +64,8 @@ fn real_failures() -> Vec<Run> {
 fn decisions(runs: &[Run]) -> (u8, Vec<(Severity, Vec<String>)>) {
     let mut tally = Tally::default();
     for (test, seed, failure) in runs {
-        let finding = Finding::not_passed(failure.clone());
-        tally.add(test, *seed, RunResult::Finished(Box::new(finding)));
+        let summary = RunSummary::not_passed(failure.clone());
+        tally.add(test, *seed, WorkerResult::Finished(Box::new(summary)));
     }
     let name =
         |run: &&FailedRun| format!("{}, seed {}, {} runs", run.test.name, run.seed, run.count);
@@ -103,7 +103,7 @@ fn a_defect_that_is_both_a_bug_and_a_risk_is_listed_once() {
     let cause_count = |line_of_risk: &str| {
         let harm = |line: &str| Failure {
             wrong_write: Some(line.to_owned()),
-            ..Failure::new("", Outcome::Fail, "").with_kind(Breach::DIFFERENT_COMMANDS.kind())
+            ..Failure::new("", Verdict::Fail, "").with_kind(Breach::DIFFERENT_COMMANDS.kind())
         };
         let minor = Minor { kind: MinorKind::Scripted, rules: Vec::new(), risk: String::new() };
         let risk = Failure { minor: Some(minor), ..harm(line_of_risk) };
@@ -119,7 +119,7 @@ fn a_panic_among_real_servers_and_against_scripted_peers_is_listed_once() {
     let cause_count = |line_of_risk: &str| {
         let panic = |line: &str| Failure {
             panicked_at: Some(line.to_owned()),
-            ..Failure::new("", Outcome::Fail, "").with_kind(FailureKind::Panic)
+            ..Failure::new("", Verdict::Fail, "").with_kind(FailureKind::Panic)
         };
         let minor = Minor { kind: MinorKind::Scripted, rules: Vec::new(), risk: String::new() };
         let risk = Failure { minor: Some(minor), ..panic(line_of_risk) };
@@ -136,7 +136,7 @@ fn a_risk_among_real_servers_comes_before_one_against_scripted_peers() {
     let risk = |name: &str, breach: Breach, kind| {
         let test = TESTS.iter().find(|test| test.name == name).expect("a test");
         let minor = Some(Minor { kind, rules: Vec::new(), risk: String::new() });
-        let failure = Failure::new(name, Outcome::Fail, "").with_kind(breach.kind());
+        let failure = Failure::new(name, Verdict::Fail, "").with_kind(breach.kind());
         (test, 1, Failure { minor, is_safety: true, ..failure })
     };
     let first = |vouched_case, storm_case| {

@@ -4,7 +4,7 @@ use std::num::{NonZeroU32, NonZeroUsize};
 use std::path::PathBuf;
 
 use clap::{Args, ValueEnum};
-use lab_record::Clock;
+use lab_record::ClockKind;
 
 use super::{PlaceArgs, Profile};
 
@@ -75,7 +75,7 @@ pub(crate) struct MutantsArgs {
 
     /// The clock to run under
     #[arg(long, value_name = "CLOCK", default_value = "virtual")]
-    pub(crate) clock: Clock,
+    pub(crate) clock: ClockKind,
 
     /// How many mutants run at once [default: one per core]
     #[arg(long, value_name = "N")]

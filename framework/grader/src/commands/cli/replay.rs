@@ -3,7 +3,7 @@
 use std::path::{Path, PathBuf};
 
 use clap::Args;
-use lab_record::Clock;
+use lab_record::ClockKind;
 
 use super::BatteryArgs;
 use crate::commands::grade::recall;
@@ -34,7 +34,7 @@ pub(crate) struct ReplayArgs {
 
     /// The clock of the run. Under the real clock, the result can differ
     #[arg(long, value_name = "CLOCK", default_value = "virtual")]
-    pub(crate) clock: Clock,
+    pub(crate) clock: ClockKind,
 
     /// The expected event hash: 16 hexadecimal digits
     #[arg(long, value_name = "HASH", value_parser = event_hash)]

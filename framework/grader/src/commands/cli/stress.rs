@@ -5,7 +5,7 @@ use std::path::PathBuf;
 use std::time::Duration;
 
 use clap::{Args, ValueEnum};
-use lab_record::Clock;
+use lab_record::ClockKind;
 
 use super::BatteryArgs;
 use crate::run::shard::Shard;
@@ -23,7 +23,7 @@ pub(crate) struct StressArgs {
 
     /// The clock to run under. Every run has a process of its own
     #[arg(long, value_name = "CLOCK", default_value = "virtual")]
-    pub(crate) clock: Clock,
+    pub(crate) clock: ClockKind,
 
     /// Seeds per test [default: 1000; no limit with --duration, --until-fail or --max-failures]
     #[arg(long, value_name = "N")]

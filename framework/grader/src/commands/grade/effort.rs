@@ -5,7 +5,7 @@
 use std::collections::BTreeSet;
 use std::path::Path;
 
-use lab_record::Clock;
+use lab_record::ClockKind;
 
 use crate::build::arguments::Optimisation;
 use crate::build::base::Base;
@@ -56,7 +56,7 @@ pub(crate) fn is_light(test: &str) -> bool {
 fn has_one_seed(runs: &[Run]) -> bool {
     let mut seen = BTreeSet::new();
     runs.iter().all(|run| {
-        (run.clock == Clock::Virtual || is_light(&run.test))
+        (run.clock == ClockKind::Virtual || is_light(&run.test))
             && seen.insert((&run.test, run.clock.name()))
     })
 }
@@ -68,13 +68,13 @@ mod tests {
     #[test]
     fn only_one_seed_or_a_few_light_runs_get_no_optimisation() {
         let runs = |test: &str, count| {
-            vec![Run { test: test.into(), clock: Clock::Virtual, seed: 1 }; count]
+            vec![Run { test: test.into(), clock: ClockKind::Virtual, seed: 1 }; count]
         };
         assert_eq!(optimisation(None, &runs("2A::a", 33)), Optimisation::None);
         assert_eq!(optimisation(None, &runs("2A::a", 3000)), Optimisation::Full);
         assert_eq!(optimisation(None, &runs("3A::speed", 1)), Optimisation::None);
         assert_eq!(optimisation(None, &runs("3A::speed", 2)), Optimisation::Full);
-        let real = Run { test: "3A::speed".into(), clock: Clock::Real, seed: 1 };
+        let real = Run { test: "3A::speed".into(), clock: ClockKind::Real, seed: 1 };
         assert_eq!(optimisation(None, &[real]), Optimisation::Full);
         assert_eq!(optimisation(None, &runs("2H::hidden", 2)), Optimisation::Full);
         assert_eq!(optimisation(Some(Profile::Release), &runs("2A::a", 1)), Optimisation::Full);

@@ -19,7 +19,7 @@ use std::collections::BTreeMap;
 use std::path::Path;
 use std::sync::Arc;
 
-use lab_record::Clock;
+use lab_record::ClockKind;
 
 use crate::commands::cli::{GradeArgs, Profile};
 use crate::course::changes::{self, Graded};
@@ -256,7 +256,7 @@ fn grade_groups<'a>(
 /// The CPU time that each submission needed, so that a course can plan the next grading. `None` if
 /// no submission was built.
 fn cpu_text(runner: &Runner, built_count: usize) -> Option<String> {
-    let [build, virtual_s, real_s] = [None, Some(Clock::Virtual), Some(Clock::Real)]
+    let [build, virtual_s, real_s] = [None, Some(ClockKind::Virtual), Some(ClockKind::Real)]
         .map(|clock| runner.cpu_of(clock).as_secs_f64() / built_count as f64);
     (built_count > 0).then(|| {
         format!(

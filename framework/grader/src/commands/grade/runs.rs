@@ -8,7 +8,7 @@ use std::collections::BTreeSet;
 use std::path::PathBuf;
 use std::time::{Duration, Instant};
 
-use lab_record::Clock;
+use lab_record::ClockKind;
 use parking_lot::Mutex;
 use rand::seq::IndexedRandom;
 
@@ -56,7 +56,7 @@ pub(super) fn make_runs_with(
     let mut progress = Progress::start(Some(open_count));
     progress.goal = goal;
     let ended: Result<(), GradeError> =
-        [Clock::Virtual, Clock::Real].into_iter().try_for_each(|clock| {
+        [ClockKind::Virtual, ClockKind::Real].into_iter().try_for_each(|clock| {
             // A round leaves runs open if a test has mixed results, or if a battery is too slow.
             while !interrupted()
                 && submissions.iter().flat_map(|it| &it.open).any(|it| it.clock == clock)
@@ -74,7 +74,7 @@ pub(super) fn make_runs_with(
     progress.end();
     submissions.iter_mut().for_each(|submission| submission.report.finish(interrupted()));
     ended?;
-    draw_pictures(submissions, &batteries, plan.parallel_runs.under(Clock::Virtual), runner)?;
+    draw_pictures(submissions, &batteries, plan.parallel_runs.under(ClockKind::Virtual), runner)?;
     if !interrupted() {
         submissions.iter().for_each(Submission::pictures_drawn);
     }
@@ -83,7 +83,7 @@ pub(super) fn make_runs_with(
 }
 
 fn run_under(
-    clock: Clock,
+    clock: ClockKind,
     submissions: &mut [Submission],
     batteries: &[Option<PathBuf>],
     plan: &Plan,
@@ -92,7 +92,7 @@ fn run_under(
 ) -> Result<(), GradeError> {
     let open = || submissions.iter().flat_map(|submission| &submission.open);
     let began = Instant::now();
-    let virtual_runs = open().filter(|run| run.clock == Clock::Virtual);
+    let virtual_runs = open().filter(|run| run.clock == ClockKind::Virtual);
     let mut estimate = Estimate::new(virtual_runs.map(|run| run.test.as_str()));
     let mut real_time: Duration = open().map(|run| plan.real_time(run)).sum();
     let left_out = Mutex::new(BTreeSet::new());
@@ -151,7 +151,7 @@ fn run_under(
             };
             let is_planned = task.purpose != Purpose::Control && attempts == 1;
             for run in needless.iter().chain(is_planned.then_some(&task.run)) {
-                if run.clock == Clock::Virtual {
+                if run.clock == ClockKind::Virtual {
                     estimate.close(&run.test);
                 }
                 real_time = real_time.saturating_sub(plan.real_time(run));
@@ -180,12 +180,12 @@ fn run_under(
 
 /// The pending runs under `clock`, one submission after another. This order keeps the CPU-heavy
 /// tests of all submissions from running at the same time.
-fn tasks(submissions: &[Submission], clock: Clock) -> Vec<Task> {
+fn tasks(submissions: &[Submission], clock: ClockKind) -> Vec<Task> {
     let mut tasks = Vec::new();
     let mut begun = BTreeSet::new();
     for (index, submission) in submissions.iter().enumerate() {
         let mut runs: Vec<&Run> = submission.open.iter().filter(|run| run.clock == clock).collect();
-        if clock == Clock::Virtual {
+        if clock == ClockKind::Virtual {
             // The estimate of the remaining time needs a sample of each test, so start with one run
             // of each.
             let (first, later): (Vec<_>, Vec<_>) =
@@ -196,7 +196,7 @@ fn tasks(submissions: &[Submission], clock: Clock) -> Vec<Task> {
         // Controls come first. If the grading stops early, the log then has no pass that was not
         // checked.
         if submission.is_controlled {
-            let count = if clock == Clock::Real { 1 } else { 2 };
+            let count = if clock == ClockKind::Real { 1 } else { 2 };
             // Choose the controls at random, so that a submission cannot predict them.
             let controls = runs.sample(&mut rand::rng(), count);
             tasks.extend(controls.map(|run| task(run, Purpose::Control)));
@@ -209,7 +209,7 @@ fn tasks(submissions: &[Submission], clock: Clock) -> Vec<Task> {
 /// Waives the limits on counts and sizes for a real-clock run if its test has passed under the
 /// virtual clock. The OS scheduler can make a correct server send a few more messages.
 fn purpose_of(run: &Run, submission: &Submission) -> Purpose {
-    if run.clock == Clock::Real && submission.report.has_passed_virtual_runs(&run.test) {
+    if run.clock == ClockKind::Real && submission.report.has_passed_virtual_runs(&run.test) {
         Purpose::Timing
     } else {
         Purpose::Verdict

@@ -1,7 +1,7 @@
 //! Repeats the runs that show that latent violations turn into harm.
 
 use lab_mutants::{Sighting, WITNESSES_FILE, Witness};
-use lab_record::{Clock, Note};
+use lab_record::{ClockKind, Note};
 
 use super::bench::Bench;
 use super::candidate::Candidate;
@@ -70,14 +70,15 @@ fn repeat(
     let battery = bench.build(&bench.sources(mutant)?, &tests)?.map_err(|output| {
         GradeError::Framework { what: "a witness does not compile", output: Indented(output) }
     })?;
-    let search =
-        |Sighting { test, seed }: &Sighting, purpose, shows: &dyn Fn(&RunReport) -> bool| {
-            let seeds = (0..bench.options.seeds.get()).map(|step| seed.wrapping_add(step.into()));
-            let runs = seeds.map(|seed| Run { test: test.clone(), clock: Clock::Virtual, seed });
-            runs.map_while(|run| bench.runner.make(&battery.path, &run, purpose))
-                .map(|it| it.report)
-                .find(shows)
-        };
+    let search = |Sighting { test, seed }: &Sighting,
+                  purpose,
+                  shows: &dyn Fn(&RunReport) -> bool| {
+        let seeds = (0..bench.options.seeds.get()).map(|step| seed.wrapping_add(step.into()));
+        let runs = seeds.map(|seed| Run { test: test.clone(), clock: ClockKind::Virtual, seed });
+        runs.map_while(|run| bench.runner.make(&battery.path, &run, purpose))
+            .map(|it| it.report)
+            .find(shows)
+    };
     let line = |what: String, sighting: &Sighting, found: Option<RunReport>| {
         let seed =
             found.as_ref().map_or("NOT SHOWN".to_owned(), |run| format!("seed {}", run.seed));

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
-use lab_record::Clock;
+use lab_record::ClockKind;
 use serde::{Deserialize, Serialize};
 use toml::Spanned;
 
@@ -63,10 +63,10 @@ pub(crate) struct PerClock<T> {
 }
 
 impl<T> PerClock<T> {
-    pub(crate) fn under(self, clock: Clock) -> T {
+    pub(crate) fn under(self, clock: ClockKind) -> T {
         match clock {
-            Clock::Virtual => self.virtual_clock,
-            Clock::Real => self.real_clock,
+            ClockKind::Virtual => self.virtual_clock,
+            ClockKind::Real => self.real_clock,
         }
     }
 }
@@ -83,12 +83,12 @@ pub(crate) struct RunLimits {
 }
 
 impl RunLimits {
-    pub(crate) fn under(&self, clock: Clock) -> Limits {
+    pub(crate) fn under(&self, clock: ClockKind) -> Limits {
         // Most tasks are threads. Under the real clock, each waiting call has its own thread. Under
         // the virtual clock, a single thread runs all of them.
         let (wall_s, cpu_s, tasks) = match clock {
-            Clock::Virtual => (self.virtual_wall_s, self.virtual_cpu_s, 512),
-            Clock::Real => (self.real_wall_s, self.real_cpu_s, 8192),
+            ClockKind::Virtual => (self.virtual_wall_s, self.virtual_cpu_s, 512),
+            ClockKind::Real => (self.real_wall_s, self.real_cpu_s, 8192),
         };
         let &RunLimits { memory_mib, output_mib, .. } = self;
         let common = BuildLimits { wall_s, cpu_s, memory_mib, output_mib }.limits();

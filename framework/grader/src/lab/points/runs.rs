@@ -2,7 +2,7 @@
 
 use std::num::NonZeroU32;
 
-use lab_record::Clock;
+use lab_record::ClockKind;
 use serde::{Deserialize, Deserializer, de};
 
 /// The most runs of one test in a grading, which keeps all of them in memory.
@@ -22,10 +22,10 @@ pub(crate) struct RunCounts {
 }
 
 impl RunCounts {
-    pub(crate) fn under(self, clock: Clock) -> NonZeroU32 {
+    pub(crate) fn under(self, clock: ClockKind) -> NonZeroU32 {
         match clock {
-            Clock::Virtual => self.virtual_clock,
-            Clock::Real => self.real_clock,
+            ClockKind::Virtual => self.virtual_clock,
+            ClockKind::Real => self.real_clock,
         }
     }
 }

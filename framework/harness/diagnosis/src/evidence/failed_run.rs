@@ -9,7 +9,7 @@ use std::time::Duration;
 use lab_cluster::Findings;
 use lab_messages::{GroupIndex, Party, ServerId};
 use lab_record::evidence::{Standing, micros};
-use lab_record::places::is_of_submission;
+use lab_record::places::is_submission_file;
 use lab_record::{Fact, FactKind, Link};
 use lab_rules::{Act, Quorum, Severity, Trail, Violation};
 use lab_trace::{ActionKind, Call, Selection, ServerAction, Trace};
@@ -354,7 +354,7 @@ impl<'a> FailedRun<'a> {
         let name = self.name(party);
         let waits = |thread: &&ThreadReport| {
             thread.machine.as_ref() == Some(&name)
-                && thread.waits.as_ref().is_some_and(|wait| is_of_submission(wait.place.file()))
+                && thread.waits.as_ref().is_some_and(|wait| is_submission_file(wait.place.file()))
         };
         self.failure.threads.iter().filter(waits).collect()
     }

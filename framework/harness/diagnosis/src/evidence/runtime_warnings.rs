@@ -1,4 +1,4 @@
-//! Adds the runtime's findings to the trail: a forgotten notify, and a wait under a lock.
+//! Adds the runtime's warnings to the trail: a forgotten notify, and a wait under a lock.
 
 use lab_messages::Party;
 use lab_rules::seconds;
@@ -8,13 +8,13 @@ use labrt_host::{Operation, WarningKind};
 use super::failed_run::FailedRun;
 
 impl FailedRun<'_> {
-    /// Adds the runtime's findings. Each of them can explain any missed limit.
+    /// Adds the runtime's warnings. Each of them can explain any missed limit.
     pub(super) fn add_runtime_warnings(&mut self) {
-        for finding in self.runtime_warnings {
-            let machine = finding.machine.as_deref().unwrap_or("the test");
+        for warning in self.runtime_warnings {
+            let machine = warning.machine.as_deref().unwrap_or("the test");
             let mut servers = self.findings.groups.iter().flat_map(|it| self.servers(it.group));
             let party = servers.find(|it| self.name(*it) == machine).unwrap_or(Party::Test);
-            match finding.kind {
+            match warning.kind {
                 WarningKind::ForgottenNotify { waits_at, changed_at, since } => {
                     let [Some(waits), Some(changed)] = [waits_at, changed_at].map(line_of) else {
                         continue;

@@ -14,7 +14,7 @@ fn text_of_a_submission_never_becomes_markup() {
     };
     let page = page(&picture);
     assert!(!page.contains("<script>alert"), "the browser would run it: {page}");
-    assert_eq!(Picture::of_page(&page), Some(picture), "the page still has all of it");
+    assert_eq!(Picture::from_page(&page), Some(picture), "the page still has all of it");
     assert_eq!(
         page.matches("</script>").count(),
         2,

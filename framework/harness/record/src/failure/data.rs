@@ -8,7 +8,7 @@ use super::change::FieldChange;
 use super::excerpt::Excerpt;
 use super::kind::{FailureKind, FaultKind, Parameter};
 use super::minor::Minor;
-use crate::Outcome;
+use crate::Verdict;
 use crate::places::function_keyword;
 
 /// Everything that the lab reports about a run that did not pass.
@@ -18,7 +18,7 @@ pub struct Failure {
     /// The full name of the test.
     pub test: String,
     /// The verdict.
-    pub outcome: Outcome,
+    pub outcome: Verdict,
     /// The way in which the run failed. `None` in the results of releases before 0.9.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub kind: Option<FailureKind>,
@@ -284,7 +284,7 @@ impl Failure {
     pub const UNWRITTEN: &str = "a method is not written";
 
     /// Makes a failure with only the fields of its headline.
-    pub fn new(test: impl Into<String>, outcome: Outcome, symptom: impl Into<String>) -> Self {
+    pub fn new(test: impl Into<String>, outcome: Verdict, symptom: impl Into<String>) -> Self {
         Self { test: test.into(), outcome, symptom: symptom.into(), ..Self::default() }
     }
 

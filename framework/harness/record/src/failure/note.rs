@@ -34,9 +34,9 @@ pub enum Note {
     },
     /// The runtime has seen something suspicious, such as a wait under a lock.
     Runtime {
-        /// The finding, without any detail that differs from run to run.
+        /// The warning, without any detail that differs from run to run.
         words: String,
-        /// The thread and the time of the finding in this run.
+        /// The thread and the time of the warning in this run.
         occasion: String,
         /// The rule that it breaks.
         #[serde(default, skip_serializing_if = "Option::is_none")]

@@ -5,7 +5,7 @@ use std::fs::File;
 use std::io::{self, Read, Write};
 use std::panic::resume_unwind;
 
-use crate::{Finding, Order, Record};
+use crate::{Order, Record, RunSummary};
 
 /// The environment variable that tells a battery process to expect orders. With `stdio`, one order
 /// comes on stdin, and its record goes to stdout. With `series`, many orders come, one after
@@ -112,14 +112,14 @@ impl Ordered {
         })
     }
 
-    /// Sends the harness's finding to the grader as a record. This ends the run: nothing that the
+    /// Sends the harness's summary to the grader as a record. This ends the run: nothing that the
     /// process does later has any effect.
     ///
     /// # Errors
     /// If nobody reads the record.
-    pub fn complete(mut self, finding: Finding) -> io::Result<()> {
+    pub fn complete(mut self, summary: RunSummary) -> io::Result<()> {
         self.order.nonce = read_line(&mut self.way_in)?;
-        let record = Record::answer(&self.order, finding);
+        let record = Record::answer(&self.order, summary);
         self.way_back.write_all(record.to_line().as_bytes())
     }
 }

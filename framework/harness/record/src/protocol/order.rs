@@ -16,7 +16,7 @@ pub const STUCK_IN_DEBUG: i32 = 86;
     Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize,
 )]
 #[serde(rename_all = "snake_case")]
-pub enum Clock {
+pub enum ClockKind {
     /// One OS thread, one seed, simulated time.
     #[default]
     Virtual,
@@ -24,29 +24,29 @@ pub enum Clock {
     Real,
 }
 
-impl Clock {
+impl ClockKind {
     /// The clock's name in flags, records and reports.
     pub fn name(self) -> &'static str {
         match self {
-            Clock::Virtual => "virtual",
-            Clock::Real => "real",
+            ClockKind::Virtual => "virtual",
+            ClockKind::Real => "real",
         }
     }
 }
 
-impl std::fmt::Display for Clock {
+impl std::fmt::Display for ClockKind {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         f.pad(self.name())
     }
 }
 
-impl std::str::FromStr for Clock {
+impl std::str::FromStr for ClockKind {
     type Err = String;
 
     fn from_str(name: &str) -> Result<Self, String> {
         match name {
-            "virtual" => Ok(Clock::Virtual),
-            "real" => Ok(Clock::Real),
+            "virtual" => Ok(ClockKind::Virtual),
+            "real" => Ok(ClockKind::Real),
             _ => Err(format!("`{name}` is no clock (hint: `virtual` and `real` are)")),
         }
     }
@@ -65,7 +65,7 @@ pub struct Order {
     /// Full name of the test, for example `2A::initial_election`.
     pub test: String,
     /// The clock to run it under.
-    pub clock: Clock,
+    pub clock: ClockKind,
     /// The seed. Under the virtual clock it decides everything.
     pub seed: u64,
     /// Whether the record must have a picture of the run. Only for the virtual clock.
@@ -97,7 +97,7 @@ pub struct Order {
 
 impl Order {
     /// An order for one run. `nonce` must be new for each run, and impossible to guess.
-    pub fn new(nonce: String, test: String, clock: Clock, seed: u64) -> Self {
+    pub fn new(nonce: String, test: String, clock: ClockKind, seed: u64) -> Self {
         Order {
             version: VERSION,
             nonce,

@@ -23,7 +23,7 @@ const NOTES_MAX: usize = 16;
     Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize,
 )]
 #[serde(rename_all = "snake_case")]
-pub enum Outcome {
+pub enum Verdict {
     /// Every check held.
     Pass,
     /// A rule was broken.
@@ -38,7 +38,7 @@ pub enum Outcome {
     FrameworkError,
 }
 
-impl Outcome {
+impl Verdict {
     /// All outcomes.
     pub const ALL: [Self; 5] =
         [Self::Pass, Self::Fail, Self::Aborted, Self::Inconclusive, Self::FrameworkError];
@@ -46,34 +46,34 @@ impl Outcome {
     /// The name in the grader's reports.
     pub fn name(self) -> &'static str {
         match self {
-            Outcome::Pass => "passed",
-            Outcome::Fail => "failed",
-            Outcome::Aborted => "aborted",
-            Outcome::Inconclusive => "inconclusive",
-            Outcome::FrameworkError => "framework error",
+            Verdict::Pass => "passed",
+            Verdict::Fail => "failed",
+            Verdict::Aborted => "aborted",
+            Verdict::Inconclusive => "inconclusive",
+            Verdict::FrameworkError => "framework error",
         }
     }
 
     /// Whether the outcome shows anything about the code under test. If not, the grader repeats the
     /// run a few times. If no repetition helps, the score ignores the run.
     pub fn counts(self) -> bool {
-        !matches!(self, Outcome::Inconclusive | Outcome::FrameworkError)
+        !matches!(self, Verdict::Inconclusive | Verdict::FrameworkError)
     }
 
     /// Whether the code under test broke a rule, or ended its process.
     pub fn is_failure(self) -> bool {
-        self.counts() && self != Outcome::Pass
+        self.counts() && self != Verdict::Pass
     }
 }
 
-impl fmt::Display for Outcome {
+impl fmt::Display for Verdict {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(match self {
-            Outcome::Pass => "pass",
-            Outcome::Fail => "FAIL",
-            Outcome::Aborted => "ABORTED",
-            Outcome::Inconclusive => "INCONCLUSIVE",
-            Outcome::FrameworkError => "FRAMEWORK ERROR",
+            Verdict::Pass => "pass",
+            Verdict::Fail => "FAIL",
+            Verdict::Aborted => "ABORTED",
+            Verdict::Inconclusive => "INCONCLUSIVE",
+            Verdict::FrameworkError => "FRAMEWORK ERROR",
         })
     }
 }
@@ -97,9 +97,9 @@ pub struct Figures {
 /// The harness's report about a run.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct Finding {
+pub struct RunSummary {
     /// The result, as far as the harness knows it.
-    pub outcome: Outcome,
+    pub outcome: Verdict,
     /// Why the run did not pass.
     pub failure: Option<Failure>,
     /// Whether a panic of the code under test ended the run before any check had failed.
@@ -123,10 +123,10 @@ pub struct Finding {
     pub coverage: Option<Coverage>,
 }
 
-impl Finding {
-    /// The finding of a run that did not pass.
+impl RunSummary {
+    /// The summary of a run that did not pass.
     pub fn not_passed(failure: Failure) -> Self {
-        Finding { outcome: failure.outcome, failure: Some(failure), ..Finding::default() }
+        RunSummary { outcome: failure.outcome, failure: Some(failure), ..RunSummary::default() }
     }
 }
 
@@ -136,8 +136,9 @@ impl Finding {
 #[serde(deny_unknown_fields)]
 pub struct Record {
     nonce: String,
-    /// The harness's finding.
-    pub finding: Finding,
+    /// The run, as the harness saw it.
+    #[serde(rename = "finding")]
+    pub summary: RunSummary,
 }
 
 /// Why the grader does not believe a record.
@@ -153,11 +154,11 @@ pub enum RecordError {
 
 impl Record {
     /// Makes the record that answers `order`. Shortens the failure and the notes to fit.
-    pub fn answer(order: &Order, mut finding: Finding) -> Self {
-        finding.failure.iter_mut().for_each(Failure::shorten);
-        finding.notes.truncate(NOTES_MAX);
-        finding.notes.iter_mut().for_each(Note::shorten);
-        Record { nonce: order.nonce.clone(), finding }
+    pub fn answer(order: &Order, mut summary: RunSummary) -> Self {
+        summary.failure.iter_mut().for_each(Failure::shorten);
+        summary.notes.truncate(NOTES_MAX);
+        summary.notes.iter_mut().for_each(Note::shorten);
+        Record { nonce: order.nonce.clone(), summary }
     }
 
     /// The record as one line, for the pipe.

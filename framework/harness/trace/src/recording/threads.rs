@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-use lab_record::places::{are_of_one_crate, is_of_submission};
+use lab_record::places::{are_of_one_crate, is_submission_file};
 use labrt_host::watch::{Action, JournalEntry, Position};
 use labrt_host::{Operation, Place};
 use smallvec::SmallVec;
@@ -202,7 +202,8 @@ impl Threads {
             machine: new.machine,
             spawned_at: new.place,
             is_of_make: parent.is_some_and(|it| self.all[&it.thread].name == "make"),
-            is_of_test: trigger == Trigger::Test(new.thread) && !is_of_submission(new.place.file()),
+            is_of_test: trigger == Trigger::Test(new.thread)
+                && !is_submission_file(new.place.file()),
             last_step: None,
             waited_since: None,
             wait_end: None,

@@ -67,11 +67,12 @@ impl Submission {
             Some(Err(why)) => {
                 return self.report.add_picture(run, PictureLink::Missing(why.to_string()));
             }
-            None => match std::fs::read_to_string(&path).ok().as_deref().and_then(Picture::of_page)
-            {
-                Some(picture) => picture,
-                None => return,
-            },
+            None => {
+                match std::fs::read_to_string(&path).ok().as_deref().and_then(Picture::from_page) {
+                    Some(picture) => picture,
+                    None => return,
+                }
+            }
         };
         let path = if self.is_controlled {
             format!("{PICTURES}/{file}")

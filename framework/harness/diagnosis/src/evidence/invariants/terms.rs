@@ -12,7 +12,7 @@ use crate::evidence::restarts::Restored;
 use crate::rule_id::RuleId::P1;
 
 /// The path of a wrong field, the sentence about it, and its damage.
-type Finding = (String, String, Damage);
+type BrokenInvariant = (String, String, Damage);
 
 impl FailedRun<'_> {
     pub(super) fn check_terms(&self, group: GroupIndex, steps: &[Step<'_>]) -> Vec<Broken> {
@@ -79,7 +79,7 @@ impl FailedRun<'_> {
         server: Party,
         at: Duration,
         state: &PaperState<'_>,
-    ) -> Option<Finding> {
+    ) -> Option<BrokenInvariant> {
         let name = self.name(server);
         let term = state.term()?;
         let shown = self.term_before(server, at);
