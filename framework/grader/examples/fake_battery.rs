@@ -11,10 +11,8 @@ use std::time::Duration;
 
 use lab_record::coverage::CoverageFact::{Crash, Follows, Heartbeat};
 use lab_record::coverage::{Coverage, CoveragePoint};
-use lab_record::{
-    ClockKind, Fact, FactKind, Failure, Figures, Minor, MinorKind, Note, Order, Ordered, Overload,
-    Record, RuleText, RunSummary, Verdict,
-};
+use lab_record::{ClockKind, Figures, Order, Ordered, Overload, Record, RunSummary};
+use lab_report::{Fact, FactKind, Failure, Minor, MinorKind, Note, RuleText, Verdict};
 
 #[path = "support/escapes.rs"]
 mod escapes;

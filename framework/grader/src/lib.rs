@@ -15,8 +15,8 @@
 //! `error` lists all errors, and `exit_code` has one match that gives each error its code.
 //!
 //! The grader deliberately does not depend on student code, or on the runtime that executes it. It
-//! must be able to distrust both, so it shares only three crates with a battery process:
-//! `lab-record`, `lab-bans`, and `lab-picture` for the format of pictures. The grader never accepts
+//! must be able to distrust both, so it shares only four crates with a battery process:
+//! `lab-record`, `lab-report`, `lab-bans`, and `lab-picture` for the format of pictures. The grader never accepts
 //! an exit code or a line of output as proof that a run passed.
 
 #![cfg(unix)] // a battery can return its record only on Unix

@@ -4,7 +4,8 @@
 use std::io::Write;
 use std::process::Stdio;
 
-use lab_record::{Order, Record, RunSummary, Verdict};
+use lab_record::{Order, Record, RunSummary};
+use lab_report::Verdict;
 use libtest_mimic::Trial;
 
 use crate::command_line::{Battery, ProcessOutput, battery};

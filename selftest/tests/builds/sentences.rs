@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 
 use lab_mutants::{Catalogue, apply};
-use lab_record::{Failure, causes};
+use lab_report::{Failure, causes};
 use serde_json::Value;
 
 /// Mutants whose failures together cover harm, timeouts, minor failures and earlier violations.
@@ -82,7 +82,7 @@ fn causes_in(log: &Path) -> Vec<(Vec<usize>, usize, Vec<usize>)> {
         failures.push(serde_json::from_value(line["failure"].clone()).expect("a failure"));
     }
     let found = causes(&Vec::from_iter(&failures), |_| ());
-    let places = |cause: lab_record::Cause| {
+    let places = |cause: lab_report::Cause| {
         let consequences = cause.consequences.iter().map(|it| it.example).collect();
         (cause.members, cause.example, consequences)
     };

@@ -3,7 +3,7 @@
 use lab_harness::Approach;
 use lab_harness::cluster::Capability::{self, *};
 use lab_harness::rules::Breach;
-use lab_record::Verdict;
+use lab_report::Verdict;
 use lab_runner::TestRun;
 use lab_tests::{Submission, TESTS, Test};
 use labrt_host::RunConfig;

@@ -3,9 +3,9 @@
 use lab_harness::Approach;
 use lab_harness::cluster::{Lab, Net};
 use lab_harness::random::wide::{self, TrialKind};
-use lab_record::Verdict;
 use lab_record::coverage::CoverageFact::{self, *};
 use lab_record::coverage::{Coverage, CoveragePoint};
+use lab_report::Verdict;
 use lab_runner::{Runner, Settings, TestRun};
 use lab_tests::{Submission, TESTS, Test};
 use labrt_host::RunConfig;

@@ -3,7 +3,7 @@
 
 use lab_harness::StudentCrate;
 use lab_harness::cluster::{Lab, Net};
-use lab_record::Verdict;
+use lab_report::Verdict;
 use lab_tests::{Submission, TESTS, Test};
 use labrt_host::RunConfig;
 

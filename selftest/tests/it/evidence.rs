@@ -5,7 +5,7 @@ use std::sync::Arc;
 use lab_harness::cluster::{Lab, Net};
 use lab_harness::{Submission, Test};
 use lab_picture::{Kind, Picture};
-use lab_record::Failure;
+use lab_report::Failure;
 use lab_rules::RULES;
 use lab_runner::TestRun;
 use lab_tests::TESTS;
@@ -139,7 +139,7 @@ fn a_wait_under_a_lock_that_no_other_thread_takes_is_no_note() {
 #[test]
 fn each_hint_names_the_page_with_its_rule() {
     for rule in RULES.iter() {
-        let hint = lab_record::Hint { rule: Some(rule.id.to_owned()), ..Default::default() };
+        let hint = lab_report::Hint { rule: Some(rule.id.to_owned()), ..Default::default() };
         let hint = hint.to_string().replace("student guide", "docs/student-guide.md");
         let page = hint.split(['(', ',']).nth(1).expect("it names a page");
         let text = std::fs::read_to_string(format!("{}/../{page}", env!("CARGO_MANIFEST_DIR")));

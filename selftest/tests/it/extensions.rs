@@ -7,7 +7,7 @@ use lab_extensions::TESTS;
 use lab_harness::Approach;
 use lab_harness::rules::Breach;
 use lab_picture::Kind;
-use lab_record::Verdict;
+use lab_report::Verdict;
 use lab_runner::TestRun;
 use lab_tests::{Submission, Test};
 use labapi::extensions::Declined;
@@ -67,7 +67,7 @@ fn a_raft_of_lab_2_has_not_written_5b_yet() {
 fn an_unwritten_method_follows_from_no_other_mistake() {
     let runs: Vec<_> = tests_of("5A").chain(tests_of("5B")).map(run::<raft::Raft>).collect();
     let failures: Vec<_> = runs.iter().filter_map(|run| run.failure()).collect();
-    let causes = lab_record::causes(&failures, |_| ());
+    let causes = lab_report::causes(&failures, |_| ());
     assert_eq!(causes.iter().map(|cause| cause.members.len()).collect::<Vec<_>>(), [4, 5]);
 }
 

@@ -7,7 +7,7 @@ use lab_harness::Approach;
 use lab_harness::cluster::{Dimension, Lab};
 use lab_harness::random::wide::{self, TrialKind::Phases, dimensions};
 use lab_harness::rules::Breach;
-use lab_record::Verdict;
+use lab_report::Verdict;
 use lab_runner::TestRun;
 use lab_tests::{Submission, TESTS, Test};
 use labrt_host::{RunConfig, now};

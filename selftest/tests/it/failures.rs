@@ -8,7 +8,7 @@ use crate::broken::{
 use crate::common::run_test;
 use lab_harness::Approach;
 use lab_harness::rules::Breach;
-use lab_record::Verdict;
+use lab_report::Verdict;
 use lab_runner::TestRun;
 use lab_tests::{TESTS, Test};
 use labrt_host::RunConfig;

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 use std::process::Command;
 
-use lab_record::places::STUDENT_CRATES;
+use lab_report::places::STUDENT_CRATES;
 
 /// Each package that cargo builds with these arguments, with its features.
 pub(crate) fn packages(args: &[&str]) -> BTreeSet<String> {

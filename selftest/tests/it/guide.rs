@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::fs;
 use std::path::Path;
 
-use lab_record::{LETTERS, Letter};
+use lab_report::{LETTERS, Letter};
 use lab_rules::RULES;
 
 /// The text of the student guide and of every page `docs/lab*.md`.
@@ -69,7 +69,7 @@ fn the_rules_have_exactly_the_declared_letters() {
     used.dedup();
     assert_eq!(
         used, LETTERS,
-        "see framework/harness/record/src/letters.rs and framework/harness/rules/src/guide.rs"
+        "see framework/harness/report/src/letters.rs and framework/harness/rules/src/guide.rs"
     );
 }
 
@@ -90,7 +90,7 @@ fn every_rule_has_its_place() {
 #[test]
 fn no_source_names_a_rule_that_the_guide_does_not_have() {
     let explained: BTreeSet<String> = explained().into_iter().collect();
-    let solution = lab_record::places::STUDENT_CRATES;
+    let solution = lab_report::places::STUDENT_CRATES;
     let framework = ["handout", "labapi/src", "framework/harness", "tests", "selftest/extended"];
     for folder in solution.into_iter().chain(framework) {
         for (path, text) in sources(folder) {

@@ -7,7 +7,7 @@ use crate::broken_kv::{
 };
 use crate::common::run_test;
 use lab_harness::rules::Breach;
-use lab_record::Verdict;
+use lab_report::Verdict;
 use lab_runner::TestRun;
 use lab_tests::{Submission, TESTS};
 use labapi::KvClerk;

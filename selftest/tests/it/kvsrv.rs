@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use kvsrv::{KvClient, PutArgs, PutReply};
 use lab_harness::rules::Breach;
-use lab_record::Verdict;
+use lab_report::Verdict;
 use lab_runner::TestRun;
 use lab_tests::{CountingAllocator, Submission, TESTS, Test};
 use labapi::{NamedLock, PutOutcome, Versioned, VersionedClerk, VersionedServer, VersionedStore};

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use lab_harness::Approach;
 use lab_harness::rules::Breach;
-use lab_record::Verdict;
+use lab_report::Verdict;
 use lab_tests::{Submission, TESTS};
 use labapi::{ApplyMsg, Controller, Directory, GroupId, NotLeader, Persister, Started, State};
 use labrpc::{ClientEnd, Service};

@@ -4,7 +4,7 @@ use lab_harness::Approach;
 use lab_harness::cluster::{Lab, Net, ScriptedPeers};
 use lab_harness::messages::EntryId;
 use lab_harness::rules::{Breach, Violation};
-use lab_record::{MinorKind, Verdict};
+use lab_report::{MinorKind, Verdict};
 use lab_runner::TestRun;
 use lab_tests::{Submission, Test};
 use labrt_host::{LockWatch, RunConfig};

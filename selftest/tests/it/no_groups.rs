@@ -6,7 +6,7 @@ use std::sync::atomic::{AtomicU32, Ordering::Relaxed};
 
 use lab_harness::Approach;
 use lab_harness::random::wide::{self, TrialKind};
-use lab_record::Verdict;
+use lab_report::Verdict;
 use lab_runner::TestRun;
 use lab_tests::{Submission, TESTS, Test};
 use labapi::{Controller, Directory, SHARD_COUNT, ShardKvClerk, shard_of};

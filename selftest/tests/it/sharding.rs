@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use lab_record::Verdict;
+use lab_report::Verdict;
 use lab_runner::TestRun;
 use lab_tests::{Submission, TESTS, Test};
 use labapi::{Config, Controller, CtrlerClerk, Directory, GroupId, Groups, ShardKvClerk};

@@ -5,7 +5,7 @@ use std::fmt::{self, Debug};
 use lab_harness::cluster::{Lab, Net};
 use lab_harness::{Submission, Test};
 use lab_picture::{Picture, UpdateKind};
-use lab_record::{Failure, FieldChange};
+use lab_report::{Failure, FieldChange};
 use lab_runner::TestRun;
 use lab_tests::TESTS;
 use labrt_host::RunConfig;

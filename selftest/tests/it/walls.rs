@@ -17,7 +17,7 @@ fn no_checker_depends_on_the_viewer_or_the_diagnosis() {
         let used = used_by(checker, &viewers);
         assert!(
             used.is_empty(),
-            "{checker} uses {used:?}; put shared types in `lab_record::evidence`"
+            "{checker} uses {used:?}; put shared types in `lab_report::evidence`"
         );
     }
 }

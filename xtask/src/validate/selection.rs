@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use anyhow::{Result, bail, ensure};
 use lab_mutants::{BaseSolution, Catalogue, Mutant, Variant, Witness, rule_of};
-use lab_record::Letter;
+use lab_report::Letter;
 use xshell::Shell;
 
 use crate::implementations::{self, Configuration};

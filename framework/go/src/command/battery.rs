@@ -5,7 +5,8 @@ use std::num::NonZeroUsize;
 use std::sync::mpsc::{self, RecvTimeoutError};
 use std::time::Duration;
 
-use lab_record::{RunSummary, counted};
+use lab_record::RunSummary;
+use lab_report::counted;
 use lab_tests::Test;
 use parking_lot::Mutex;
 use rayon::prelude::*;

@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use lab_picture::{Kind, Picture, View};
-use lab_record::seconds;
+use lab_report::seconds;
 
 use super::solution::Solution;
 use crate::error::{Error, FAILED, INCONCLUSIVE, NOT_REPRODUCED, NOTHING_SELECTED, PASSED};

@@ -6,7 +6,8 @@ use std::fs;
 use std::path::PathBuf;
 
 use lab_picture::Picture;
-use lab_record::{Failure, RunSummary};
+use lab_record::RunSummary;
+use lab_report::Failure;
 use lab_tests::Test;
 
 use crate::adapter::Spec;

@@ -1,6 +1,6 @@
 //! Hints for Go, which replace those hints of the battery that are about Rust.
 
-use lab_record::Hint;
+use lab_report::Hint;
 
 /// The Go hints, each with the ID of the hint that it replaces: that of a rule, a violation or a
 /// trail.
@@ -38,7 +38,7 @@ pub(super) fn in_go(hint: &Hint) -> &str {
 
 #[cfg(test)]
 mod tests {
-    use lab_record::Letter;
+    use lab_report::Letter;
     use lab_rules::{Breach, RULES};
 
     use super::*;

@@ -5,7 +5,7 @@
 
 use lab_harness::random::wide::dimensions;
 use lab_harness::rules::{Breach, LabOnly};
-use lab_record::{Failure, FailureKind, MinorKind, Parameter, Verdict};
+use lab_report::{Failure, FailureKind, MinorKind, Parameter, Verdict};
 use lab_tests::Test;
 
 /// The requirement that `failure` misses, if MIT's course does not have it.
@@ -92,7 +92,7 @@ fn from_violation(failure: &Failure) -> Option<LabOnly> {
 #[cfg(test)]
 mod tests {
     use lab_harness::cluster::Dimension;
-    use lab_record::{EarlierViolation, Fact, FactKind, FaultKind, Minor};
+    use lab_report::{EarlierViolation, Fact, FactKind, FaultKind, Minor};
     use lab_tests::TESTS;
 
     use super::*;

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use lab_record::counted;
+use lab_report::counted;
 use lab_tests::{TESTS, Test};
 
 use super::severity::Severity;

@@ -2,7 +2,7 @@
 //! lab's.
 
 use lab_harness::rules::Breach;
-use lab_record::{Failure, Verdict};
+use lab_report::{Failure, Verdict};
 use lab_tests::Test;
 
 use super::lab_only::lab_only;

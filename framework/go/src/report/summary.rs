@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use console::style;
-use lab_record::{FactKind, Failure, Parameter, counted};
+use lab_report::{FactKind, Failure, Parameter, counted};
 use lab_tests::{TESTS, Test};
 
 use super::lab_only::lab_only;

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use lab_record::{Failure, FailureKind, MinorKind, Note};
+use lab_report::{Failure, FailureKind, MinorKind, Note};
 use lab_tests::Test;
 
 use super::lab_only::lab_only;
@@ -222,7 +222,7 @@ impl Tally {
         for ((severity, _), runs) in groups {
             let failures: Vec<_> = runs.iter().map(|it| &it.failure).collect();
             // Avoid a randomized test as the example, because it takes longest to repeat.
-            let found = lab_record::causes(&failures, |it| is_randomized(runs[it].test));
+            let found = lab_report::causes(&failures, |it| is_randomized(runs[it].test));
             causes.extend(found.into_iter().map(|cause| {
                 let members: Vec<_> = cause.members.iter().map(|it| runs[*it]).collect();
                 let mut example = runs[cause.example];

@@ -5,7 +5,7 @@ use std::sync::LazyLock;
 
 use heck::{ToLowerCamelCase, ToUpperCamelCase};
 use lab_picture::{Kind, Picture};
-use lab_record::{FactKind, Failure, MinorKind};
+use lab_report::{FactKind, Failure, MinorKind};
 use lab_tests::Test;
 use regex_lite::{Captures, Regex};
 
@@ -173,7 +173,7 @@ mod tests {
 
     #[test]
     fn no_rule_of_labs_1_to_4_has_a_name_of_rust() {
-        let is_tested = |id| lab_record::Letter::of(id).is_some_and(|it| it.lab <= 4);
+        let is_tested = |id| lab_report::Letter::of(id).is_some_and(|it| it.lab <= 4);
         for rule in lab_rules::RULES.iter().filter(|rule| is_tested(rule.id)) {
             let text = in_package(Package::Raft, rule.text);
             let rust = ["_", "::", "thread", "`start`"].into_iter().find(|it| text.contains(it));

@@ -6,9 +6,8 @@ use std::process::{Command, Output, Stdio};
 use std::time::Instant;
 
 use lab_harness::rules::Breach;
-use lab_record::{
-    ClockKind, Fact, FactKind, Failure, FailureKind, Note, Order, Record, RunSummary, Verdict,
-};
+use lab_record::{ClockKind, Order, Record, RunSummary};
+use lab_report::{Fact, FactKind, Failure, FailureKind, Note, Verdict};
 use lab_tests::Test;
 use parking_lot::Mutex;
 use tempfile::TempDir;

@@ -2,7 +2,7 @@
 
 use std::fmt::Write;
 
-use lab_record::{LETTERS, Letter, lab_page};
+use lab_report::{LETTERS, Letter, lab_page};
 
 use crate::{Break, Catalogue};
 

@@ -9,7 +9,7 @@ pub(crate) const STANDALONE: &str = "kvsrv";
 
 /// The names of all crates, in the order of the labs.
 pub(crate) fn names() -> impl Iterator<Item = &'static str> {
-    lab_record::places::STUDENT_CRATES.into_iter()
+    lab_report::places::STUDENT_CRATES.into_iter()
 }
 
 /// All crates but [`BASE`]. A submission can do without any of them.

@@ -3,7 +3,7 @@
 use std::fmt::Write;
 
 use colored::Colorize;
-use lab_record::Note;
+use lab_report::Note;
 
 use super::{counted, number, penalty, tally};
 use crate::results::{Cause, Cost, PartReport, Passes, Report, Score, TestReport};

@@ -2,7 +2,7 @@
 //!
 //! The failures of earlier releases are never minor, so their results keep their points.
 
-use lab_record::shared_caps;
+use lab_report::shared_caps;
 
 use super::test_report::TestReport;
 

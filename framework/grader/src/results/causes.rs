@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use lab_record::{Failure, Note, counted};
+use lab_report::{Failure, Note, counted};
 
 use super::report::Report;
 use super::test_report::TestReport;
@@ -10,7 +10,7 @@ use crate::run::report::RunReport;
 use crate::run::verdict::clean;
 use crate::support::text::number;
 
-/// The failures that `lab_record::causes` attributes to one bug, and the points that they cost.
+/// The failures that `lab_report::causes` attributes to one bug, and the points that they cost.
 pub(crate) struct Cause<'a> {
     title: String,
     /// The clearest failure. One that can have a picture is preferred.
@@ -79,8 +79,8 @@ impl Report {
             (run.clock, run.event_hash.is_none())
         };
         let mut causes = Vec::new();
-        for cause in lab_record::causes(&failures, rank) {
-            let lab_record::Cause { title, members, example, consequences } = cause;
+        for cause in lab_report::causes(&failures, rank) {
+            let lab_report::Cause { title, members, example, consequences } = cause;
             let consequences =
                 consequences.into_iter().map(|it| (it.title, runs[it.example].first));
             let by_test =

@@ -4,7 +4,8 @@
 use std::collections::BTreeSet;
 use std::time::Instant;
 
-use lab_record::{ClockKind, DEFAULT_MINOR_CAP};
+use lab_record::ClockKind;
+use lab_report::DEFAULT_MINOR_CAP;
 use serde::{Deserialize, Serialize};
 
 use super::cap;

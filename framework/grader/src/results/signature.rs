@@ -1,6 +1,6 @@
 //! Decides which failures of a stress run are counted together, and writes the title of their group.
 
-use lab_record::{FactKind, Failure, FailureKind};
+use lab_report::{FactKind, Failure, FailureKind};
 
 /// Failures with the same key are counted together.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -74,7 +74,7 @@ fn mask_numbers(text: &str) -> String {
 
 #[cfg(test)]
 mod tests {
-    use lab_record::{Fact, Verdict};
+    use lab_report::{Fact, Verdict};
 
     use super::*;
 

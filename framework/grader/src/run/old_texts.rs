@@ -1,7 +1,7 @@
 //! Parses the failures and notes in the logs of releases up to 0.3.1, which store them only as
 //! text. No other file may parse such a text.
 
-use lab_record::{Fact, FactKind, Failure, Note, RuleText};
+use lab_report::{Fact, FactKind, Failure, Note, RuleText};
 
 use super::verdict::Verdict;
 

@@ -4,7 +4,8 @@
 use std::borrow::Cow;
 use std::time::Duration;
 
-use lab_record::{ClockKind, Failure, Minor, Note, Variables};
+use lab_record::{ClockKind, Variables};
+use lab_report::{Failure, Minor, Note};
 use serde::{Deserialize, Serialize};
 
 use crate::run::old_texts;

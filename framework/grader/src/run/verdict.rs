@@ -4,10 +4,8 @@
 //! code under test can choose it. As soon as the record is there, the exit code does not count
 //! against the run either: the harness was done.
 
-use lab_record::{
-    Fact, FactKind, Failure, FailureKind, MissedLimit, OWN_THREADS_MIN, Order, Overload, Record,
-    RecordError, RunSummary, busy_loop_notice,
-};
+use lab_record::{MissedLimit, OWN_THREADS_MIN, Order, Overload, Record, RecordError, RunSummary};
+use lab_report::{Fact, FactKind, Failure, FailureKind, busy_loop_notice};
 
 use crate::run::plan::Run;
 use crate::run::supervise::{EndedRun, Limit, Output, RunEnd};
@@ -15,7 +13,7 @@ use crate::sandbox::how_it_ended;
 use crate::support::text::is_invisible;
 
 /// The outcome of a run. The harness's record supplies it, or the grader if there is no record.
-pub(crate) use lab_record::Verdict;
+pub(crate) use lab_report::Verdict;
 
 /// A verdict, and the reasons for it.
 #[derive(Clone, Debug)]

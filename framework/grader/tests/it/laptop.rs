@@ -77,7 +77,7 @@ fn a_hand_out_keeps_a_copy_of_each_manifest() {
     assert_eq!(run(command).code, 0);
     assert!(folder.path().join(".gitattributes").exists());
     assert_eq!(lab_bans::warnings(folder.path()), [""; 0]);
-    for krate in lab_record::places::STUDENT_CRATES {
+    for krate in lab_report::places::STUDENT_CRATES {
         let copy =
             fs::read(folder.path().join(format!("framework/harness/bans/manifests/{krate}.toml")));
         let original = fs::read(project().join(krate).join("Cargo.toml"));

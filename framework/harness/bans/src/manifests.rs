@@ -6,7 +6,7 @@
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use lab_record::places::{STUDENT_CRATES, is_project};
+use lab_report::places::{STUDENT_CRATES, is_project};
 use toml::{Table, Value};
 
 /// The folder with the copies, by its path in the project.

@@ -5,7 +5,7 @@ use std::fs;
 use std::ops::Range;
 use std::path::Path;
 
-use lab_record::places::STUDENT_CRATES;
+use lab_report::places::STUDENT_CRATES;
 use toml::{Table, Value};
 
 use crate::sources;

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 use std::path::Path;
 
-use lab_record::places::STUDENT_CRATES;
+use lab_report::places::STUDENT_CRATES;
 
 use crate::forbidden::forbidden_in;
 use crate::imports::{FullPath, full_paths};

@@ -11,7 +11,7 @@
 //! guessed if it has no reason, if this run cannot break it, or if the trail shows that another
 //! rule is the broken one.
 
-use lab_record::{Fact, Hint};
+use lab_report::{Fact, Hint};
 use lab_rules::{Breach, Trail, Violation};
 use lab_trace::{Selection, StateHistory};
 

@@ -1,7 +1,7 @@
 //! Chooses the hint of a failure. A rule can be broken in opposite ways, so a hint from the trail
 //! or the violation takes priority over the rule's general hint.
 
-use lab_record::Hint;
+use lab_report::Hint;
 use lab_rules::{Breach, rule};
 
 use crate::rule_id::RuleId;

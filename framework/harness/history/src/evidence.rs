@@ -4,8 +4,8 @@ use std::cmp::Reverse;
 use std::fmt;
 use std::time::Duration;
 
-use lab_record::counted;
-use lab_record::evidence::{self, Fit, micros};
+use lab_report::counted;
+use lab_report::evidence::{self, Fit, micros};
 
 use crate::history::{Action, Operation};
 

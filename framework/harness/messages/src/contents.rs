@@ -15,7 +15,7 @@ pub fn in_brief(value: Value<'_>) -> String {
         let entries: Vec<String> = entries.into_iter().map(entry_in_brief).collect();
         cut(format!("{{{}}}", entries.join(", ")), CHARS_MAX)
     } else if let Some(elements) = value.elements() {
-        format!("<{}>", lab_record::counted(elements.count(), "item", "items"))
+        format!("<{}>", lab_report::counted(elements.count(), "item", "items"))
     } else {
         cut(whole, FIELD_CHARS_MAX)
     }

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use lab_record::evidence::{Operation, Shards, Standing};
+use lab_report::evidence::{Operation, Shards, Standing};
 use serde::{Deserialize, Serialize};
 
 use crate::shards::Group;
@@ -22,7 +22,7 @@ pub struct Picture {
     pub failure: String,
     /// The same failure as data.
     #[serde(default, skip_serializing_if = "is_default")]
-    pub report: Option<lab_record::Failure>,
+    pub report: Option<lab_report::Failure>,
     /// A note for the reader, for example that the picture shows another seed.
     #[serde(default, skip_serializing_if = "is_default")]
     pub note: String,
@@ -52,7 +52,7 @@ pub struct Picture {
     pub shards: Option<Shards>,
     /// The source around each line that an event or a fact names.
     #[serde(default, skip_serializing_if = "is_default")]
-    pub code: Vec<lab_record::Excerpt>,
+    pub code: Vec<lab_report::Excerpt>,
     /// The real state of the servers, in the order of time.
     #[serde(default, skip_serializing_if = "is_default")]
     pub states: Vec<StateUpdate>,

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use lab_record::{Fact, Failure, seconds};
+use lab_report::{Fact, Failure, seconds};
 
 use crate::{Event, Kind, Picture, Standing};
 

@@ -23,7 +23,7 @@ mod terminal;
 
 pub use check::NoPicture;
 pub use events::{Change, Event, FORMAT, History, Kind, Picture, Place, Role, Thread};
-pub use lab_record::evidence::{
+pub use lab_report::evidence::{
     Arrival, Fit, Operation, Owners, PathStep, ShardPath, Shards, Standing, micros,
 };
 pub use page::{fill, page};

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use lab_record::evidence::{Owners, Shards};
+use lab_report::evidence::{Owners, Shards};
 use serde::{Deserialize, Serialize};
 
 /// Servers that form one Raft cluster. The lanes of a group are consecutive, in the order of the

@@ -80,7 +80,7 @@ fn keep(all: &[StateUpdate], stays: impl Fn(usize) -> bool) -> Vec<StateUpdate> 
 
 #[cfg(test)]
 mod tests {
-    use lab_record::{Fact, Failure};
+    use lab_report::{Fact, Failure};
 
     use super::*;
     use crate::Event;

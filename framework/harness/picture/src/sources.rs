@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 use std::path::Path;
 
-use lab_record::Excerpt;
+use lab_report::Excerpt;
 
 use crate::{Picture, Place};
 

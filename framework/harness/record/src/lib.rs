@@ -5,9 +5,8 @@
 //! [`accept`]. Then it runs the test in [`Ordered::apart`], and ends with [`Ordered::complete`],
 //! which writes a [`Record`]. The grader reads it with [`Record::parse`].
 //!
-//! The crate also has everything that both sides must interpret in the same way: a [`Failure`] with
-//! its text and its [`evidence`], the [`coverage`] of a run, the rule for overloaded machines
-//! ([`Overload`]), and the [`places`] of the students' files.
+//! A record has the [`coverage`] of a run, and how overloaded the machine was ([`Overload`]). Its
+//! failure is a type of `lab-report`.
 //!
 //! A process can also get many orders, one after another. It then starts a new process for each run.
 //!
@@ -29,27 +28,22 @@
 //! harness's own memory, because the harness and the code under test share it.
 //! `docs/sandbox.md` explains the consequences.
 
+mod accept;
 pub mod coverage;
-pub mod evidence;
-mod failure;
-mod letters;
+mod order;
 mod overload;
-pub mod places;
-mod protocol;
+mod record;
+#[cfg(unix)]
+mod series;
 #[cfg(unix)]
 pub mod system;
+mod variables;
 
-pub use failure::{
-    Beginning, Cause, Consequence, DEFAULT_MINOR_CAP, EarlierViolation, Excerpt, Fact, FactKind,
-    Failure, FailureKind, FaultKind, FieldChange, Hint, Link, Minor, MinorKind, Note, Parameter,
-    RuleText, Step, busy_loop_notice, causes, counted, seconds, shared_caps,
-};
-pub use letters::{LETTERS, Letter, lab_page};
+pub use accept::{Ordered, VARIABLE, accept};
+pub use order::{ClockKind, Order, STUCK_IN_DEBUG};
 pub use overload::{MissedLimit, OWN_THREADS_MIN, Overload, SPIKE};
-pub use protocol::accept::{Ordered, VARIABLE, accept};
-pub use protocol::order::{ClockKind, Order, STUCK_IN_DEBUG};
-pub use protocol::record::{Figures, RECORD_BYTES_MAX, Record, RecordError, RunSummary, Verdict};
-pub use protocol::variables::{VariableChange, Variables};
+pub use record::{Figures, RECORD_BYTES_MAX, Record, RecordError, RunSummary};
+pub use variables::{VariableChange, Variables};
 
 /// The version of orders and records. Raise it when a field changes its meaning. A battery refuses
 /// orders with any other.

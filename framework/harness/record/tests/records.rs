@@ -4,9 +4,9 @@
 use std::time::Duration;
 
 use lab_record::{
-    ClockKind, Fact, FactKind, Failure, Figures, Note, Order, Overload, RECORD_BYTES_MAX, Record,
-    RecordError, RunSummary, VERSION, Verdict,
+    ClockKind, Figures, Order, Overload, RECORD_BYTES_MAX, Record, RecordError, RunSummary, VERSION,
 };
+use lab_report::{Fact, FactKind, Failure, Note, Verdict};
 
 fn order() -> Order {
     Order::new("3f9a".to_owned(), "2B::rejoin".to_owned(), ClockKind::Virtual, 7719)

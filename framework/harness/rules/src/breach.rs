@@ -126,7 +126,7 @@ impl Family {
     pub(crate) const NO_LEADER: Self = Self("no leader");
     pub(crate) const NOT_APPLIED: Self = Self("a committed entry is not applied");
     pub(crate) const HANG: Self = Self("an operation hangs");
-    pub(crate) const UNWRITTEN: Self = Self(lab_record::Failure::UNWRITTEN);
+    pub(crate) const UNWRITTEN: Self = Self(lab_report::Failure::UNWRITTEN);
 }
 
 /// The severity of a violation, which decides which tests it fails.
@@ -228,8 +228,8 @@ impl Breach {
 
     /// The kind of a failure with this violation.
     #[doc(hidden)]
-    pub fn kind(self) -> lab_record::FailureKind {
-        lab_record::FailureKind::Violation(self.name().to_owned())
+    pub fn kind(self) -> lab_report::FailureKind {
+        lab_report::FailureKind::Violation(self.name().to_owned())
     }
 
     /// Whether this is a safety violation. Overload cannot excuse one, because it depends on the

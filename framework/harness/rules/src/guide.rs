@@ -43,7 +43,7 @@ pub fn rule(id: &str) -> Option<&'static Rule> {
 impl Breach {
     /// The violation of `failure`, if it has one.
     #[doc(hidden)]
-    pub fn from_failure(failure: &lab_record::Failure) -> Option<Self> {
+    pub fn from_failure(failure: &lab_report::Failure) -> Option<Self> {
         let name = failure.violation()?;
         Self::all().find(|it| it.name() == name)
     }

@@ -84,7 +84,7 @@ fn blocked_read<'a>(on_key: &[&'a Operation], evidence: &Evidence) -> Option<&'a
     let blocked = evidence.operations.get(evidence.blocked)?;
     let is_it = |it: &&Operation| {
         it.client == blocked.client
-            && it.returned.map(lab_record::evidence::micros) == blocked.to
+            && it.returned.map(lab_report::evidence::micros) == blocked.to
             && it.output.is_some()
     };
     on_key.iter().copied().find(is_it)

@@ -3,7 +3,7 @@
 //! A test, a violation or a parameter declares which of these requirements it adds. No verdict or
 //! score depends on that. The runner for Go solutions lists such failures separately from bugs.
 
-use lab_record::FaultKind;
+use lab_report::FaultKind;
 
 /// A requirement of this lab alone. If several explain a failure, the first one is named.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]

@@ -67,7 +67,7 @@ pub use guide::{RULES, rule};
 pub use j_membership::{VoterHistory, VotersAnswer};
 pub use k_wrong_read::{ONE_ORDER, wrong_read};
 pub use lab_only::LabOnly;
-pub use lab_record::{counted, seconds};
+pub use lab_report::{counted, seconds};
 pub(crate) use observations::{KnownState, LateReply};
 pub use observations::{Observations, Occasion, ServerIncarnation, ShownState, SnapshotSource};
 pub use proposals::Proposals;

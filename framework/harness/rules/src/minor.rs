@@ -1,6 +1,6 @@
 //! Tells harm from minor violations, and describes what a minor violation could lead to.
 
-use lab_record::MinorKind;
+use lab_report::MinorKind;
 
 use crate::{Breach, Severity, Violation};
 

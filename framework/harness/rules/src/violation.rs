@@ -5,8 +5,8 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use lab_messages::Members;
-use lab_record::evidence::micros;
-use lab_record::{Fact, FactKind, seconds};
+use lab_report::evidence::micros;
+use lab_report::{Fact, FactKind, seconds};
 
 use crate::{Breach, Check};
 

@@ -4,7 +4,8 @@ use std::io::{self, Write};
 use std::process::ExitCode;
 
 use lab_cluster::Submission;
-use lab_record::{ClockKind, Verdict};
+use lab_record::ClockKind;
+use lab_report::Verdict;
 
 use crate::args::{Args, NotRun};
 use crate::closing_line::Legend;

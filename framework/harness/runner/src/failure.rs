@@ -1,12 +1,11 @@
-//! Builds the report of a failed trial, a [`lab_record::Failure`].
+//! Builds the report of a failed trial, a [`lab_report::Failure`].
 
 use lab_cluster::{Findings, ServerStatus};
 use lab_diagnosis::{Diagnosis, RuleId};
 use lab_picture::{Standing, micros};
-use lab_record::places::is_submission_file;
-use lab_record::{
-    ClockKind, EarlierViolation, Fact, FactKind, MissedLimit, Overload, RuleText, Step, Verdict,
-};
+use lab_record::{ClockKind, MissedLimit, Overload};
+use lab_report::places::is_submission_file;
+use lab_report::{EarlierViolation, Fact, FactKind, RuleText, Step, Verdict};
 use lab_rules::{Breach, Severity, Violation, VoterHistory, rule, seconds};
 use labrt_host::{RunError, RunErrorKind, RuntimeWarning};
 
@@ -55,7 +54,7 @@ pub(crate) struct Report<'a> {
 }
 
 impl Report<'_> {
-    pub(crate) fn failure(&self) -> lab_record::Failure {
+    pub(crate) fn failure(&self) -> lab_report::Failure {
         let Self { test, failure, findings, .. } = self;
         let mut facts = facts(failure, findings);
         facts.extend(findings.setup.description.iter().map(|it| Fact::new(FactKind::Setting, it)));
@@ -68,7 +67,7 @@ impl Report<'_> {
         let mut locks = locks(failure, self.replay.clock);
         let warnings = self.runtime_warnings.iter().take(WARNINGS_MAX);
         locks.extend(warnings.map(|it| notes::from_runtime(it).to_string()));
-        let described = lab_record::Failure {
+        let described = lab_report::Failure {
             kind: Some(self.kind()),
             origin_kind: self.diagnosis.origin.map(Breach::kind),
             panicked_at: place_of_panic(failure),
@@ -97,29 +96,29 @@ impl Report<'_> {
             servers: servers(findings),
             locks,
             remarks: findings.remarks.iter().map(ToString::to_string).collect(),
-            ..lab_record::Failure::new(test.name, self.verdict, self.symptom())
+            ..lab_report::Failure::new(test.name, self.verdict, self.symptom())
         };
         match self.verdict {
-            Verdict::Inconclusive => lab_record::Failure { means: self.excuse(), ..described },
+            Verdict::Inconclusive => lab_report::Failure { means: self.excuse(), ..described },
             Verdict::FrameworkError => {
-                lab_record::Failure { means: Some(OWN_PANIC.to_owned()), ..described }
+                lab_report::Failure { means: Some(OWN_PANIC.to_owned()), ..described }
             }
             _ if described.is_unwritten() => {
                 // The state of the servers would only distract from the missing code.
                 let servers = Vec::new();
                 let locks = Vec::new();
-                self.with_advice(lab_record::Failure { servers, locks, ..described })
+                self.with_advice(lab_report::Failure { servers, locks, ..described })
             }
             _ => self.with_advice(described),
         }
     }
 
-    fn kind(&self) -> lab_record::FailureKind {
+    fn kind(&self) -> lab_report::FailureKind {
         let is_undecided = matches!(self.breach(), Some(Breach::NOT_DECIDED | Breach::NOT_REACHED));
         match (self.verdict, self.breach()) {
-            (Verdict::FrameworkError, _) => lab_record::FailureKind::LabError,
+            (Verdict::FrameworkError, _) => lab_report::FailureKind::LabError,
             (Verdict::Inconclusive, Some(_)) if !is_undecided => {
-                lab_record::FailureKind::Overloaded
+                lab_report::FailureKind::Overloaded
             }
             (_, Some(breach)) => breach.kind(),
             (_, None) => kind_of_runtime(self.failure),
@@ -128,12 +127,12 @@ impl Report<'_> {
 
     fn symptom(&self) -> &'static str {
         match self.kind() {
-            lab_record::FailureKind::LabError => "the battery itself has panicked",
-            lab_record::FailureKind::Overloaded => {
+            lab_report::FailureKind::LabError => "the battery itself has panicked",
+            lab_report::FailureKind::Overloaded => {
                 "the machine was overloaded, so this run tells you nothing about your code"
             }
-            lab_record::FailureKind::WaitUnderLock => "a thread waits while it holds a lock",
-            lab_record::FailureKind::UnwrittenCode => lab_record::Failure::UNWRITTEN_CODE,
+            lab_report::FailureKind::WaitUnderLock => "a thread waits while it holds a lock",
+            lab_report::FailureKind::UnwrittenCode => lab_report::Failure::UNWRITTEN_CODE,
             _ => self.breach().map_or(self.failure.kind.title(), |it| it.symptom),
         }
     }
@@ -147,7 +146,7 @@ impl Report<'_> {
 
     fn is_safety(&self) -> bool {
         if self.failure.kind == RunErrorKind::Panic {
-            return !lab_record::Failure::is_placeholder(&self.failure.message);
+            return !lab_report::Failure::is_placeholder(&self.failure.message);
         }
         let first = self.diagnosis.origin.or(self.breach());
         first.is_some_and(|it| it.is_safety() && !it.is_own_limit && !it.rules.is_empty())
@@ -164,7 +163,7 @@ impl Report<'_> {
     }
 
     /// Adds the rules to look at, and a hint for the likeliest one.
-    fn with_advice(&self, failure: lab_record::Failure) -> lab_record::Failure {
+    fn with_advice(&self, failure: lab_report::Failure) -> lab_report::Failure {
         let Diagnosis { proven, guesses, suspects, hint, .. } = &self.diagnosis;
         // Include the text of each rule, because a reader compares it with the facts.
         let hint_for = |id: RuleId, reason: Option<String>| {
@@ -172,7 +171,7 @@ impl Report<'_> {
             Some(RuleText { id: id.to_owned(), text: rule(id)?.text.to_owned(), reason })
         };
 
-        lab_record::Failure {
+        lab_report::Failure {
             minor: if self.is_control {
                 None
             } else {
@@ -193,10 +192,10 @@ impl Report<'_> {
 }
 
 /// The kind of a failure that the runtime has found.
-fn kind_of_runtime(failure: &RunError) -> lab_record::FailureKind {
-    use lab_record::FailureKind as Kind;
+fn kind_of_runtime(failure: &RunError) -> lab_report::FailureKind {
+    use lab_report::FailureKind as Kind;
     match failure.kind {
-        RunErrorKind::Panic if lab_record::Failure::is_placeholder(&failure.message) => {
+        RunErrorKind::Panic if lab_report::Failure::is_placeholder(&failure.message) => {
             Kind::UnwrittenCode
         }
         RunErrorKind::Panic if failure.message.lines().any(|it| it == GO_OUT_OF_MEMORY) => {

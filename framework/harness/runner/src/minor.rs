@@ -2,7 +2,7 @@
 //! trials continue to look for harm.
 
 use lab_cluster::{OnMinor, Trial};
-use lab_record::{FailureKind, MinorKind, Note};
+use lab_report::{FailureKind, MinorKind, Note};
 use lab_rules::Violation;
 use labrt_host::Clock;
 

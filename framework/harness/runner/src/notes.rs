@@ -1,6 +1,6 @@
 //! The notes of a trial: violations that did not fail its test, and what the runtime has noticed.
 
-use lab_record::Note;
+use lab_report::Note;
 use lab_rules::{Severity, Violation};
 use labrt_host::{RuntimeWarning, WarningKind};
 
@@ -29,6 +29,6 @@ pub(crate) fn from_runtime(warning: &RuntimeWarning) -> Note {
     let machine =
         machine.as_ref().map_or(String::new(), |machine| format!(" of machine '{machine}'"));
     let times = if *count > 1 { format!(", {count} times") } else { String::new() };
-    let occasion = format!("thread '{thread}'{machine}, at {}{times}", lab_record::seconds(*at));
+    let occasion = format!("thread '{thread}'{machine}, at {}{times}", lab_report::seconds(*at));
     Note::Runtime { words: format!("{label}{kind}"), occasion, rule: rule.map(str::to_owned) }
 }

@@ -4,7 +4,8 @@
 use std::process::ExitCode;
 
 use lab_cluster::Submission;
-use lab_record::{Failure, FailureKind, Order, Ordered, RunSummary, Verdict};
+use lab_record::{Order, Ordered, RunSummary};
+use lab_report::{Failure, FailureKind, Verdict};
 use lab_trace::Purpose;
 
 use crate::test::Battery;

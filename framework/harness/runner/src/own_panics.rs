@@ -1,6 +1,6 @@
 //! Distinguishes a panic of the battery from a panic of the submission, by its source location.
 
-use lab_record::places::is_battery_file;
+use lab_report::places::is_battery_file;
 use labrt_host::{RunError, RunErrorKind};
 
 /// The location of a panic, as `file:line:column`. `None` for any other failure.

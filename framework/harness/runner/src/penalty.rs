@@ -1,7 +1,7 @@
 //! Decides whether a violation fails a test, and whether that failure is minor.
 
 use lab_cluster::Findings;
-use lab_record::{Minor, MinorKind};
+use lab_report::{Minor, MinorKind};
 use lab_rules::{Breach, Severity, Violation};
 use labrt_host::RunErrorKind;
 

@@ -7,10 +7,8 @@ use std::sync::OnceLock;
 use std::thread;
 use std::time::{Duration, Instant};
 
-use lab_record::{
-    ClockKind, Fact, FactKind, Failure, FailureKind, RunSummary, STUCK_IN_DEBUG, Verdict,
-    busy_loop_notice,
-};
+use lab_record::{ClockKind, RunSummary, STUCK_IN_DEBUG};
+use lab_report::{Fact, FactKind, Failure, FailureKind, Verdict, busy_loop_notice};
 use parking_lot::Mutex;
 use serde::{Deserialize, Serialize};
 

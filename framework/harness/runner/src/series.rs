@@ -5,8 +5,8 @@
 //! so a run with the seed of a failed trial fails at once. A minor failure does not end the run.
 
 use lab_cluster::Trial;
-use lab_record::Note;
 use lab_record::coverage::Coverage;
+use lab_report::Note;
 use lab_rules::Breach;
 use labrt_host::Clock;
 use rand::rngs::ChaCha8Rng;
@@ -14,7 +14,7 @@ use rand::{RngExt, SeedableRng};
 
 use crate::test_run::{RunResult, TestRun};
 use crate::trial::Runner;
-use lab_record::Verdict;
+use lab_report::Verdict;
 
 /// Drawn seeds are small, because people copy them.
 pub(crate) const SEED_LIMIT: u64 = 1_000_000_000;

@@ -8,7 +8,7 @@ use labrt_host::Clock;
 
 use crate::test_run::TestRun;
 use crate::trial::Runner;
-use lab_record::Verdict;
+use lab_report::Verdict;
 
 /// The limits of the search. They count trials and scheduler steps, not seconds, so that a seed
 /// always leads to the same result. The reference solution takes several million steps per second.

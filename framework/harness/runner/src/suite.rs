@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use lab_cluster::Submission;
-use lab_record::Note;
+use lab_report::Note;
 use libtest_mimic::{Arguments, ColorSetting, Failed, Trial};
 use parking_lot::Mutex;
 

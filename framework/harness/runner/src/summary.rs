@@ -1,7 +1,7 @@
 //! The end of the output of `cargo test`: the causes of the failures, and what each costs.
 
 use colored::Colorize;
-use lab_record::{Cause, Consequence, DEFAULT_MINOR_CAP, Failure, causes, counted, shared_caps};
+use lab_report::{Cause, Consequence, DEFAULT_MINOR_CAP, Failure, causes, counted, shared_caps};
 
 use crate::process::TestResult;
 use crate::test::{Battery, Test};
@@ -69,7 +69,7 @@ fn penalty(failures: &[&Failure], battery: Battery<'_>) -> String {
 
 #[cfg(test)]
 mod tests {
-    use lab_record::Verdict;
+    use lab_report::Verdict;
 
     use super::*;
 

@@ -5,7 +5,8 @@ use std::mem::discriminant;
 
 use lab_cluster::{Findings, Trial};
 use lab_record::coverage::Coverage;
-use lab_record::{ClockKind, Failure, Figures, Minor, Note, Overload, Verdict};
+use lab_record::{ClockKind, Figures, Overload};
+use lab_report::{Failure, Minor, Note, Verdict};
 use lab_rules::Breach;
 use lab_trace::Selection;
 

@@ -6,7 +6,7 @@ use lab_cluster::{Choice, Dimension, Threshold};
 
 use crate::test_run::TestRun;
 use crate::trial::Runner;
-use lab_record::Verdict;
+use lab_report::Verdict;
 
 /// The bisection ends when the two values differ by one part in this many.
 const PRECISION: u64 = 64;

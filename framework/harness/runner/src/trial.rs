@@ -8,7 +8,8 @@ use lab_cluster::{
 use lab_coverage::Meter;
 use lab_diagnosis::{Diagnosis, Run};
 use lab_record::coverage::Coverage;
-use lab_record::{ClockKind, OWN_THREADS_MIN, Overload, Verdict};
+use lab_record::{ClockKind, OWN_THREADS_MIN, Overload};
+use lab_report::Verdict;
 use lab_rules::Breach;
 use lab_trace::{Prints, Trace};
 use labrt_host::{LockWatch, Outcome, RunConfig, RunError, RunErrorKind, run};

@@ -1,6 +1,6 @@
 //! Formats the source locations of a submission.
 
-use lab_record::places::is_submission_file;
+use lab_report::places::is_submission_file;
 use labrt_host::Place;
 
 /// The place as `file:line`, if it is in the submission.

@@ -41,7 +41,7 @@ impl BusyWatch {
     }
 }
 
-/// Prints the notice about a busy loop. `lab_record::busy_loop_notice` finds it by its first words.
+/// Prints the notice about a busy loop. `lab_report::busy_loop_notice` finds it by its first words.
 pub(crate) fn print_notice(thread: &str, place: Place) {
     let notice = format!(
         "labrt: no pause in {BUSY_STEPS} steps; thread '{thread}' is at {place}: \

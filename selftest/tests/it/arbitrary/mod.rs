@@ -7,7 +7,7 @@ mod whim;
 
 use lab_harness::Approach;
 use lab_harness::cluster::Net;
-use lab_record::Verdict;
+use lab_report::Verdict;
 use lab_tests::{Submission, TESTS, Test};
 use labrt_host::RunConfig;
 

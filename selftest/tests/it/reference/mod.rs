@@ -5,7 +5,7 @@ mod service;
 mod traffic;
 
 use lab_harness::cluster::Lab;
-use lab_record::Verdict;
+use lab_report::Verdict;
 use lab_tests::{Submission, Test};
 use labrt::time::Duration;
 use labrt_host::{LockWatch, RunConfig};

@@ -4,7 +4,8 @@
 use std::sync::Arc;
 
 use lab_harness::rules::Breach;
-use lab_record::{Minor, MinorKind, RunSummary, Verdict};
+use lab_record::RunSummary;
+use lab_report::{Minor, MinorKind, Verdict};
 use lab_runner::{Battery, Runner, Settings};
 use lab_tests::{Submission, TESTS};
 use labapi::{ApplyMsg, NotLeader, Persister, Raft, Started, State};

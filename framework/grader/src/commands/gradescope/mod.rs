@@ -6,7 +6,7 @@ mod parts;
 use std::fs::File;
 use std::path::Path;
 
-use lab_record::places::is_project;
+use lab_report::places::is_project;
 use zip::{CompressionMethod, ZipArchive};
 
 use crate::commands::cli::GradescopeArgs;

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use lab_record::places::is_project;
+use lab_report::places::is_project;
 
 use super::record::{self, Record};
 use super::{files, lock_file, manifests, skeletons};

@@ -3,7 +3,7 @@
 use std::path::Path;
 
 use lab_mutants::{Unfinished, apply};
-use lab_record::Note;
+use lab_report::Note;
 
 use super::additions::SKELETONS;
 use super::runs::{Runs, report_wrong_runs, run_tests};

@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 
 use lab_bans::{Manifest, original_manifests, without_unit_tests};
 use lab_mutants::{Catalogue, GUIDE_FILE, guide};
-use lab_record::LETTERS;
+use lab_report::LETTERS;
 
 use super::additions::{MEMBERS, SKELETONS};
 use super::record::Record;
@@ -51,7 +51,7 @@ pub(super) fn copy_hand_out(from: &Path, folder: &Path) -> Result<(), GradeError
 
 /// Writes the hand-out of `project` to `folder`, which must be empty. Returns the number of files.
 pub(super) fn write(project: &Path, folder: &Path, stage: &Stage) -> Result<usize, GradeError> {
-    if !lab_record::places::is_project(project) {
+    if !lab_report::places::is_project(project) {
         let why = format!("`{}` is not in this project", project.join(SKELETONS).display());
         let instead = "the same command in the project itself; a hand-out has no hand-outs";
         return Err(GradeError::usage(why, instead));

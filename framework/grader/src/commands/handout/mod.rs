@@ -19,7 +19,7 @@ mod update;
 use std::collections::BTreeSet;
 use std::path::Path;
 
-use lab_record::places::is_project;
+use lab_report::places::is_project;
 
 use crate::build::working_tree::share_with_hand_out;
 use crate::commands::cli::HandoutArgs;

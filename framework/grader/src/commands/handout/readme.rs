@@ -3,7 +3,7 @@
 use std::fs;
 use std::path::Path;
 
-use lab_record::LETTERS;
+use lab_report::LETTERS;
 
 use crate::error::GradeError;
 use crate::lab::points::{Grading, part_of};

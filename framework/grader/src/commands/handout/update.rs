@@ -4,7 +4,7 @@
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use lab_record::places::is_project;
+use lab_report::places::is_project;
 
 use super::additions::SKELETONS;
 use super::changes::{CARGO_SETTINGS, Changes};

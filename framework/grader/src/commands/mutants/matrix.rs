@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use colored::Colorize;
 use lab_mutants::HARMLESS_FILE;
-use lab_record::{Failure, Letter, counted, shared_caps};
+use lab_report::{Failure, Letter, counted, shared_caps};
 use serde::{Deserialize, Serialize};
 
 use super::candidate::Candidate;
@@ -172,7 +172,7 @@ impl Row {
         let failed = seen.iter().filter(|run| run.verdict.is_failure());
         let failures: Vec<_> = failed.map(RunReport::failure).collect();
         let failures: Vec<&Failure> = failures.iter().map(AsRef::as_ref).collect();
-        let causes = lab_record::causes(&failures, |_| ());
+        let causes = lab_report::causes(&failures, |_| ());
         self.causes = causes.len();
         if let (Some(first), Some(own)) = (causes.first(), self.rules.first()) {
             let example = failures[first.example];

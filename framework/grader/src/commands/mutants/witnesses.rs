@@ -1,7 +1,8 @@
 //! Repeats the runs that show that latent violations turn into harm.
 
 use lab_mutants::{Sighting, WITNESSES_FILE, Witness};
-use lab_record::{ClockKind, Note};
+use lab_record::ClockKind;
+use lab_report::Note;
 
 use super::bench::Bench;
 use super::candidate::Candidate;

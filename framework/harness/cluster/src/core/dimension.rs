@@ -4,7 +4,7 @@
 
 use std::collections::BTreeMap;
 
-use lab_record::Parameter;
+use lab_report::Parameter;
 
 /// A parameter that the seed draws.
 #[derive(Debug)]

@@ -1,6 +1,6 @@
 //! Draws the value of a [`Dimension`] for a trial.
 
-use lab_record::Parameter;
+use lab_report::Parameter;
 use labrt_host::{Clock, clock, random};
 use rand::seq::IndexedRandom;
 

@@ -5,8 +5,9 @@ use std::sync::Arc;
 
 use lab_history::Evidence;
 use lab_messages::{GroupIndex, Members};
-use lab_record::evidence::{Shards, Standing};
-use lab_record::{FaultKind, Figures, Note};
+use lab_record::Figures;
+use lab_report::evidence::{Shards, Standing};
+use lab_report::{FaultKind, Note};
 use lab_rules::{Breach, ShownState, Violation, VoterHistory};
 
 use super::dimension::Drawn;

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use lab_record::evidence::Standing;
+use lab_report::evidence::Standing;
 use lab_rules::ServerIncarnation;
 use labapi::Persister;
 use labrpc::ClientEnd;

@@ -1,7 +1,7 @@
 //! Connects and partitions the servers of a group, and holds back or watches their messages.
 
 use lab_messages::Envelope;
-use lab_record::evidence::Standing;
+use lab_report::evidence::Standing;
 use labrpc_host::{Event, Hold, Stage};
 use labrt_host::Stalls;
 

@@ -5,7 +5,8 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use lab_messages::{Members, Parties};
-use lab_record::{FaultKind, Note, Overload};
+use lab_record::Overload;
+use lab_report::{FaultKind, Note};
 use lab_rules::{Breach, Checkers, Violation};
 use labrpc_host::{Cause, Stage};
 use labrt_host::{Clock, RunReport, clock, now};

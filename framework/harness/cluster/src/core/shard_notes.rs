@@ -7,7 +7,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use lab_history::{Action, Evidence, KvInput};
-use lab_record::evidence::{Arrival, Owners, PathStep, ShardPath, Shards, micros};
+use lab_report::evidence::{Arrival, Owners, PathStep, ShardPath, Shards, micros};
 use lab_rules::{Violation, shown};
 use labapi::{Config, GroupId, NO_GROUP, shard_of};
 use labrt_host::now;

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 
 use lab_messages::INDEX_LIMIT;
-use lab_record::evidence::Standing;
+use lab_report::evidence::Standing;
 use lab_rules::applied::AppliedLog;
 use lab_rules::voters::ServerSet;
 use lab_rules::{

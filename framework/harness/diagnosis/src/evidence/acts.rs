@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use std::time::Duration;
 
 use lab_messages::{GroupIndex, Party, Rpc};
-use lab_record::evidence::micros;
+use lab_report::evidence::micros;
 use lab_rules::{Act, Breach, Violation, seconds};
 use lab_trace::{ActionKind, Call, ServerAction, Thread, Trigger, line_of};
 use labapi::SaveChange;
@@ -229,7 +229,7 @@ impl<'a> FailedRun<'a> {
         // A snapshot or a restart moves the indexes of a log, which is the usual way to a panic.
         let mut last = LastWrite::new(last_write::State::Log, self.trace, self.actions(party));
         last.write.take_if(|it| !it.is_of_snapshot());
-        if !lab_record::Failure::is_placeholder(&failure.message) {
+        if !lab_report::Failure::is_placeholder(&failure.message) {
             self.add_write_and_restart(last);
         }
         if let Trigger::Timer(..) = thread.trigger

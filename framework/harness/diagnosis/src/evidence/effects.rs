@@ -4,8 +4,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
-use lab_record::places::are_of_one_crate;
-use lab_record::{Beginning, Fact, FieldChange, Link};
+use lab_report::places::are_of_one_crate;
+use lab_report::{Beginning, Fact, FieldChange, Link};
 use lab_trace::{ActionKind, Context, Section, ServerAction, Trigger, line_of};
 use labrt_host::Place;
 

@@ -8,9 +8,9 @@ use std::time::Duration;
 
 use lab_cluster::Findings;
 use lab_messages::{GroupIndex, Party, ServerId};
-use lab_record::evidence::{Standing, micros};
-use lab_record::places::is_submission_file;
-use lab_record::{Fact, FactKind, Link};
+use lab_report::evidence::{Standing, micros};
+use lab_report::places::is_submission_file;
+use lab_report::{Fact, FactKind, Link};
 use lab_rules::{Act, Quorum, Severity, Trail, Violation};
 use lab_trace::{ActionKind, Call, Selection, ServerAction, Trace};
 use labrt_host::watch::ThreadReport;

@@ -6,7 +6,7 @@ use lab_cluster::ClientRequest;
 use lab_history::Action;
 use lab_history::versions::Request;
 use lab_messages::{GroupIndex, Party};
-use lab_record::places::are_of_one_crate;
+use lab_report::places::are_of_one_crate;
 use lab_rules::{Act, Breach, Violation, counted, seconds};
 use lab_trace::{Call, Operation, ServerAction, line_of};
 use labrt_host::Operation as Wait;

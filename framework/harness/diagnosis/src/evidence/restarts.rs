@@ -3,8 +3,8 @@
 use std::time::Duration;
 
 use lab_messages::Party;
-use lab_record::Fact;
-use lab_record::evidence::micros;
+use lab_report::Fact;
+use lab_report::evidence::micros;
 use lab_rules::seconds;
 use lab_trace::{ActionKind, Section, ServerAction, State, line_of};
 

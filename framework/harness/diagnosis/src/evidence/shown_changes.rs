@@ -1,6 +1,6 @@
 //! Chooses the few changes that a step of the trail has room for.
 
-use lab_record::{Fact, FieldChange};
+use lab_report::{Fact, FieldChange};
 
 use super::paper_state::is_of_paper;
 

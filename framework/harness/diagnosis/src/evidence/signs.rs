@@ -4,7 +4,7 @@
 use std::time::Duration;
 
 use lab_messages::{Party, Reply, Rpc};
-use lab_record::places::are_of_one_crate;
+use lab_report::places::are_of_one_crate;
 use lab_rules::{Breach, Violation, seconds};
 use lab_trace::{ActionKind, Call, ServerAction, Trigger, line_of};
 use labapi::SaveChange;

@@ -4,8 +4,8 @@
 use std::time::Duration;
 
 use lab_messages::{GroupIndex, Party};
-use lab_record::Link;
-use lab_record::evidence::micros;
+use lab_report::Link;
+use lab_report::evidence::micros;
 use lab_rules::voters::in_words;
 use lab_rules::{VotersAnswer, seconds};
 use lab_trace::{ActionKind, Call, ServerAction, Trigger, line_of};

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use lab_record::Fact;
+use lab_report::Fact;
 
 #[derive(Default)]
 pub(super) struct Timeline {

@@ -81,7 +81,7 @@ fn a_test_that_gets_no_leader_points_to_no_rule() {
 fn a_rule_about_restarts_needs_a_restart() {
     let mut findings = findings(&[], violation(Breach::TWO_LEADERS));
     assert_eq!(causes(&findings, targeting(&["P1"])).2, [E5]);
-    findings.faults.insert(lab_record::FaultKind::Restart);
+    findings.faults.insert(lab_report::FaultKind::Restart);
     assert_eq!(causes(&findings, targeting(&["P1"])).2, [E5, P1]);
 }
 

@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use lab_record::evidence::{self, Fit, micros};
+use lab_report::evidence::{self, Fit, micros};
 use labapi::Versioned;
 
 use super::operation::{Operation, describe_found};

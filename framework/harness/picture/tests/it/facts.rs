@@ -1,7 +1,7 @@
 //! A fact leads to the event of its own server or client.
 
 use lab_picture::{Change, Event, Kind, Picture, Standing};
-use lab_record::{Fact, Failure};
+use lab_report::{Fact, Failure};
 
 fn event(at: u64, lane: usize, kind: Kind) -> Event {
     Event { at, lane, kind, ..Event::default() }

@@ -7,7 +7,7 @@
 use std::collections::BTreeSet;
 
 use lab_messages::{Reach, Reply, Request, unreadable_value};
-use lab_record::Note;
+use lab_report::Note;
 
 use super::calls::{Content, OpenCall};
 use crate::{Breach, Violation};

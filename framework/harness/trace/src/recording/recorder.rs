@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use lab_cluster::{Event, Observer};
 use lab_messages::{Parties, Party, Transit};
-use lab_record::evidence::micros;
+use lab_report::evidence::micros;
 use labapi::SaveChange;
 use labrt_host::watch::{
     Checkpoint, Inspector, Journal, Undescribed, after_turns, inspect, keep_journal, position,

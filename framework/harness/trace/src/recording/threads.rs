@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-use lab_record::places::{are_of_one_crate, is_submission_file};
+use lab_report::places::{are_of_one_crate, is_submission_file};
 use labrt_host::watch::{Action, JournalEntry, Position};
 use labrt_host::{Operation, Place};
 use smallvec::SmallVec;

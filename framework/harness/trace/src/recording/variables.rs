@@ -3,8 +3,8 @@
 use std::collections::{BTreeMap, VecDeque};
 
 use lab_messages::cut;
-use lab_record::evidence::micros;
 use lab_record::{VariableChange, Variables};
+use lab_report::evidence::micros;
 use labrt_host::watch::{Action, JournalEntry};
 
 /// These limits keep the variables small enough for a record.

@@ -1,6 +1,6 @@
 //! Shortens a value for a reader. The result has no control characters.
 
-use lab_record::counted;
+use lab_report::counted;
 
 use super::syntax::{Bracket, Compound, Item};
 

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use lab_record::FieldChange;
+use lab_report::FieldChange;
 
 use super::brief::{brief, first_items, is_opaque, last_elements, without_middle};
 use super::syntax::{Bracket, Compound, Item, is_name};

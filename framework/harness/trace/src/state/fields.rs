@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use lab_record::FieldChange;
+use lab_report::FieldChange;
 
 use super::brief::brief;
 use super::difference::differences;

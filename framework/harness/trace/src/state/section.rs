@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use lab_record::FieldChange;
+use lab_report::FieldChange;
 use labrt_host::Place;
 
 use super::fields::Fields;

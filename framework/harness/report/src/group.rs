@@ -4,8 +4,8 @@
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::data::Failure;
-use super::kind::Identity;
+use crate::failure::Failure;
+use crate::kind::Identity;
 
 #[derive(PartialEq)]
 enum Key<'a> {
@@ -16,16 +16,16 @@ enum Key<'a> {
     Symptom(Identity<'a>, Option<&'a str>),
 }
 
-pub(super) struct Group<'a> {
+pub(crate) struct Group<'a> {
     /// The indexes of its failures in the input list.
-    pub(super) places: Vec<usize>,
+    pub(crate) places: Vec<usize>,
     members: Vec<&'a Failure>,
-    pub(super) clearest: &'a Failure,
+    pub(crate) clearest: &'a Failure,
     /// The index of the clearest failure in the input list.
-    pub(super) example: usize,
+    pub(crate) example: usize,
 }
 
-pub(super) fn groups<'a, R: Ord>(
+pub(crate) fn groups<'a, R: Ord>(
     failures: &[&'a Failure],
     rank: impl Fn(usize) -> R,
 ) -> Vec<Group<'a>> {
@@ -110,16 +110,16 @@ impl<'a> Group<'a> {
         Some(Self { places, members, clearest: failures[example], example })
     }
 
-    pub(super) fn lab(&self) -> u32 {
+    pub(crate) fn lab(&self) -> u32 {
         self.members.iter().map(|failure| lab_of(failure)).min().unwrap_or(u32::MAX)
     }
 
     /// Whether none of its failures shows harm.
-    pub(super) fn is_minor(&self) -> bool {
+    pub(crate) fn is_minor(&self) -> bool {
         self.clearest.minor.is_some()
     }
 
-    pub(super) fn likeliest(&self) -> Option<&str> {
+    pub(crate) fn likeliest(&self) -> Option<&str> {
         self.clearest.rule().or(self.clearest.first_guess())
     }
 
@@ -161,7 +161,7 @@ impl<'a> Group<'a> {
     }
 
     /// Whether the bug behind the `clearer` group can also explain this one.
-    pub(super) fn may_follow(&self, clearer: &Self) -> bool {
+    pub(crate) fn may_follow(&self, clearer: &Self) -> bool {
         const RAFT: u32 = 2;
         // The services of the later labs run on Raft.
         let runs_on_it = clearer.lab() == RAFT && self.lab() > RAFT;

@@ -1,6 +1,6 @@
 //! Failures with one cause are one group, and other failures are not in it.
 
-use lab_record::{
+use lab_report::{
     EarlierViolation, Excerpt, Fact, FactKind, Failure, Minor, MinorKind, RuleText, Verdict, causes,
 };
 

@@ -4,11 +4,11 @@ use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
 
-use super::change::FieldChange;
-use super::excerpt::Excerpt;
-use super::kind::{FailureKind, FaultKind, Parameter};
-use super::minor::Minor;
 use crate::Verdict;
+use crate::change::FieldChange;
+use crate::excerpt::Excerpt;
+use crate::kind::{FailureKind, FaultKind, Parameter};
+use crate::minor::Minor;
 use crate::places::function_keyword;
 
 /// Everything that the lab reports about a run that did not pass.
@@ -375,7 +375,7 @@ impl Failure {
     }
 
     /// Cuts the failure down to the size that a record allows.
-    pub(crate) fn shorten(&mut self) {
+    pub fn shorten(&mut self) {
         let whole = self.clone();
         self.facts.truncate(FACTS_MAX);
         self.earlier.truncate(EARLIER_MAX);
@@ -421,7 +421,7 @@ impl Failure {
 }
 
 /// Removes the end of a text that has more than `bytes_max` bytes.
-pub(super) fn cut(text: &mut String, bytes_max: usize) {
+pub(crate) fn cut(text: &mut String, bytes_max: usize) {
     let end = (0..=bytes_max.min(text.len())).rev().find(|at| text.is_char_boundary(*at));
     text.truncate(end.unwrap_or(0));
 }

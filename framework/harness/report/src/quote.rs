@@ -1,9 +1,9 @@
 //! Chooses the source that the text of a failure quotes.
 
-use super::data::{Failure, Link};
-use super::excerpt::Excerpt;
-use super::kind::FailureKind;
-use super::step_source::excerpts_of;
+use crate::excerpt::Excerpt;
+use crate::failure::{Failure, Link};
+use crate::kind::FailureKind;
+use crate::step_source::excerpts_of;
 
 /// The text of a failure quotes at most this many places.
 const EXCERPTS_MAX: usize = 3;

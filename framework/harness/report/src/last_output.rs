@@ -1,8 +1,8 @@
 //! Parses the messages that the runtime prints when a run may die or hang without sending its
 //! record.
 
-use super::data::{Fact, FactKind, Failure};
-use super::kind::FailureKind;
+use crate::failure::{Fact, FactKind, Failure};
+use crate::kind::FailureKind;
 
 /// The start of each such message, with the failure kind and the symptom that it stands for.
 const MESSAGES: [(&str, FailureKind, &str); 2] = [

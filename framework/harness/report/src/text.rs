@@ -4,13 +4,13 @@
 use std::fmt;
 use std::time::Duration;
 
-use super::change::FieldChange;
-use super::data::{EarlierViolation, Fact, FactKind, Failure, Hint, Link, RuleText};
-use super::excerpt::Excerpt;
-use super::minor::Minor;
-use super::narrow::is_statement;
-use super::wrap::{GLUE, WIDTH, wrapped};
+use crate::change::FieldChange;
+use crate::excerpt::Excerpt;
+use crate::failure::{EarlierViolation, Fact, FactKind, Failure, Hint, Link, RuleText};
 use crate::lab_page;
+use crate::minor::Minor;
+use crate::narrow::is_statement;
+use crate::wrap::{GLUE, WIDTH, wrapped};
 
 /// A time for a message, such as "1.250 s".
 pub fn seconds(duration: Duration) -> String {
@@ -25,7 +25,7 @@ pub fn counted(count: impl fmt::Display, one: &str, several: &str) -> String {
 }
 
 /// A symptom, with the rule that it proves to be broken.
-pub(super) fn with_rule(symptom: &str, rule: Option<&str>) -> String {
+pub(crate) fn with_rule(symptom: &str, rule: Option<&str>) -> String {
     rule.map_or_else(|| symptom.to_owned(), |rule| format!("{symptom} (rule {rule})"))
 }
 

@@ -1,9 +1,9 @@
 //! The source of one step of a trail, with marks at the lines that have changed the state.
 
-use super::callees::{Functions, calls_in};
-use super::change::FieldChange;
-use super::data::{Beginning, Fact, Link};
-use super::excerpt::Excerpt;
+use crate::callees::{Functions, calls_in};
+use crate::change::FieldChange;
+use crate::excerpt::Excerpt;
+use crate::failure::{Beginning, Fact, Link};
 
 const FUNCTIONS_MAX: usize = 10;
 /// A function that changed nothing is left out if fewer of its lines ran: it decided nothing
@@ -15,7 +15,7 @@ type Read<'a> = &'a dyn Fn(&str) -> Option<String>;
 /// Returns the critical section that contains `place`, then those in which `step` changed the
 /// state, and then the step's other functions: those that ran if that is known, or else the
 /// callees.
-pub(super) fn excerpts_of(step: &Fact, place: &str, read: Read<'_>) -> Vec<Excerpt> {
+pub(crate) fn excerpts_of(step: &Fact, place: &str, read: Read<'_>) -> Vec<Excerpt> {
     let mut changes: Vec<_> = step.changes.iter().filter(|it| it.source.is_some()).collect();
     let is_at_place = |change: &&FieldChange| change.source.as_deref() == Some(place);
     if step.link == Link::Direct && changes.iter().any(is_at_place) {

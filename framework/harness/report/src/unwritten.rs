@@ -1,7 +1,7 @@
 //! Failures that only show missing code: the run has reached a function that is not written yet.
 
-use super::data::Failure;
-use super::kind::{FailureKind, Identity};
+use crate::failure::Failure;
+use crate::kind::{FailureKind, Identity};
 
 /// How the messages of the skeletons, of `unimplemented!` and of `todo!` begin.
 const MESSAGES: [&str; 2] = ["not implemented", "not yet implemented"];

@@ -5,7 +5,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::excerpt::function_in;
+use crate::excerpt::function_in;
 
 /// The longest chain of calls that is followed. Longer ones mostly come from two functions with the
 /// same name.
@@ -18,7 +18,7 @@ const MUTATORS: &str = "append clear drain entry extend extend_from_slice fill g
     iter_mut pop pop_front push push_back push_str remove replace resize retain split_off take truncate";
 
 /// The functions of one crate.
-pub(super) struct Functions(Vec<Function>);
+pub(crate) struct Functions(Vec<Function>);
 
 struct Function {
     name: String,
@@ -31,12 +31,12 @@ struct Function {
 
 /// The lines of one function, as `file:line`, that can assign the field or call a function that
 /// can.
-pub(super) type Marks = Vec<String>;
+pub(crate) type Marks = Vec<String>;
 
 impl Functions {
     /// Reads the functions of the crate that contains the line `place`. Finds none unless that line
     /// is Rust.
-    pub(super) fn around(place: &str, read: &dyn Fn(&str) -> Option<String>) -> Self {
+    pub(crate) fn around(place: &str, read: &dyn Fn(&str) -> Option<String>) -> Self {
         let mut functions = Vec::new();
         let mut modules = Vec::new();
         if let Some((root, _)) = place.split_once("/src/")
@@ -67,13 +67,13 @@ impl Functions {
     }
 
     /// The name of the function with the line `place`.
-    pub(super) fn name_at(&self, place: &str) -> Option<&str> {
+    pub(crate) fn name_at(&self, place: &str) -> Option<&str> {
         Some(&self.0[self.with_line(place)?.0].name)
     }
 
     /// The shortest chain of calls from the line `place` to an assignment of the field with this path.
     /// Empty if there is none.
-    pub(super) fn chain_from_line(&self, place: &str, field: &str) -> Vec<Marks> {
+    pub(crate) fn chain_from_line(&self, place: &str, field: &str) -> Vec<Marks> {
         let Some((function, line)) = self.with_line(place) else { return Vec::new() };
         let search = Search::new(self, field);
         let body = &self.0[function].body;
@@ -86,7 +86,7 @@ impl Functions {
     }
 
     /// Like `chain_from_line`, but starts from any line of a function called `name`.
-    pub(super) fn chain_from_function(&self, name: &str, field: &str) -> Vec<Marks> {
+    pub(crate) fn chain_from_function(&self, name: &str, field: &str) -> Vec<Marks> {
         let search = Search::new(self, field);
         let named = self.0.iter().enumerate().filter(|(_, function)| function.name == name);
         let chains = named.map(|(number, function)| search.chain(number, 0..function.body.len()));
@@ -198,7 +198,7 @@ fn is_in_name(symbol: char) -> bool {
 
 /// The functions that `line` may call: each name before a `(`, and each name after `::`, which may
 /// be a function that is passed as an argument.
-pub(super) fn calls_in(line: &str) -> BTreeSet<&str> {
+pub(crate) fn calls_in(line: &str) -> BTreeSet<&str> {
     let called = line.split('(').rev().skip(1);
     let called = called.filter_map(|before| before.rsplit(|symbol| !is_in_name(symbol)).next());
     let passed = line.split("::").skip(1);

@@ -76,7 +76,7 @@ mod tests {
             (file!(), "tests/src/a.rs"),
             (file!(), "tests/extensions/src/a.rs"),
             (file!(), "framework\\harness\\new\\src\\a.rs"),
-            ("/git/framework/harness/record/src/places.rs", "/git/tests/src/a.rs"),
+            ("/git/framework/harness/report/src/places.rs", "/git/tests/src/a.rs"),
             (&packaged("lab-record"), &packaged("lab-new")),
         ] {
             assert!(is_in_battery_of(own, file) && !is_submission_file(file), "{file}");

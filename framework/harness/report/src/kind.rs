@@ -3,7 +3,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use super::data::{EarlierViolation, Failure};
+use crate::failure::{EarlierViolation, Failure};
 
 /// The way in which a run has failed.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
@@ -78,7 +78,7 @@ pub enum FaultKind {
 
 /// The identity of a failure. Two failures with the same identity have failed in the same way.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) enum Identity<'a> {
+pub(crate) enum Identity<'a> {
     Kind(&'a FailureKind),
     Family(&'a str),
     /// The fallback for results of releases before 0.9, which stored no kind.
@@ -92,7 +92,7 @@ impl<'a> Identity<'a> {
 }
 
 impl EarlierViolation {
-    pub(super) fn identity(&self) -> Identity<'_> {
+    pub(crate) fn identity(&self) -> Identity<'_> {
         Identity::new(self.kind.as_ref(), &self.symptom)
     }
 }
@@ -117,12 +117,12 @@ impl Failure {
         self.panicked_at.as_deref().or(cited)
     }
 
-    pub(super) fn identity(&self) -> Identity<'_> {
+    pub(crate) fn identity(&self) -> Identity<'_> {
         Identity::new(self.kind.as_ref(), &self.symptom)
     }
 
     /// The identity of the earlier violation that caused this failure.
-    pub(super) fn origin_identity(&self) -> Option<Identity<'_>> {
+    pub(crate) fn origin_identity(&self) -> Option<Identity<'_>> {
         Some(Identity::new(self.origin_kind.as_ref(), self.origin.as_ref()?))
     }
 }

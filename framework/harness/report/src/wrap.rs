@@ -1,13 +1,13 @@
 //! Breaks the long lines of a report.
 
 /// The width of a report, in characters.
-pub(super) const WIDTH: usize = 120;
+pub(crate) const WIDTH: usize = 120;
 /// A non-breaking space. `wrapped` prints it as an ordinary one.
-pub(super) const GLUE: &str = "\u{a0}";
+pub(crate) const GLUE: &str = "\u{a0}";
 
 /// Breaks `line` at spaces. The lines after the first begin with `indent` spaces. A word that is too
 /// long stays whole.
-pub(super) fn wrapped(line: &str, indent: usize) -> String {
+pub(crate) fn wrapped(line: &str, indent: usize) -> String {
     let own_indent = line.len() - line.trim_start_matches(' ').len();
     let mut text = line[..own_indent].to_owned();
     let mut column = own_indent;

@@ -6,9 +6,9 @@
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
 
-use super::data::{EarlierViolation, Failure};
-use super::group::{Group, groups};
-use super::kind::Identity;
+use crate::failure::{EarlierViolation, Failure};
+use crate::group::{Group, groups};
+use crate::kind::Identity;
 
 /// The failures that one bug can explain.
 #[derive(Clone, Debug, PartialEq, Eq)]

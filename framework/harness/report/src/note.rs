@@ -4,8 +4,8 @@ use std::fmt;
 
 use serde::{Deserialize, Serialize};
 
-use super::data::cut;
-use super::text::with_rule;
+use crate::failure::cut;
+use crate::text::with_rule;
 
 /// A note of a run. It changes no verdict.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
@@ -81,7 +81,7 @@ impl Note {
     }
 
     /// Cuts the note down to the size that a record allows.
-    pub(crate) fn shorten(&mut self) {
+    pub fn shorten(&mut self) {
         let mut text = self.to_string();
         if text.len() <= BYTES_MAX {
             return;

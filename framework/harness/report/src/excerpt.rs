@@ -6,7 +6,7 @@ use std::path::{Component, Path};
 
 use serde::{Deserialize, Serialize};
 
-use super::critical_section;
+use crate::critical_section;
 use crate::places::function_keyword;
 
 const LINES_BEFORE: usize = 1;
@@ -53,7 +53,7 @@ impl Excerpt {
     }
 
     /// Like `of`, but takes the lines of the function that lead up to `place`.
-    pub(super) fn up_to(place: &str, read: impl Fn(&str) -> Option<String>) -> Option<Self> {
+    pub(crate) fn up_to(place: &str, read: impl Fn(&str) -> Option<String>) -> Option<Self> {
         Self::select(place, read, |_, head, at| {
             at.saturating_sub(LINES_BEFORE_PANIC).max(head)..at + 1
         })
@@ -115,15 +115,15 @@ impl Excerpt {
     }
 
     /// The source text of the line `self.place`.
-    pub(super) fn own_line(&self) -> Option<&str> {
+    pub(crate) fn own_line(&self) -> Option<&str> {
         Some(self.line(self.number()?))
     }
 
-    pub(super) fn numbers(&self) -> Range<usize> {
+    pub(crate) fn numbers(&self) -> Range<usize> {
         self.first..self.first.saturating_add(self.lines.len())
     }
 
-    pub(super) fn is_marked(&self, number: usize) -> bool {
+    pub(crate) fn is_marked(&self, number: usize) -> bool {
         if self.marked.is_empty() && !self.is_path {
             Some(number) == self.number()
         } else {
@@ -132,7 +132,7 @@ impl Excerpt {
     }
 
     /// Omits the lines that did not run. `run` has the numbers of those that did, by file.
-    pub(super) fn keep_path(&mut self, run: &BTreeMap<String, Vec<usize>>) {
+    pub(crate) fn keep_path(&mut self, run: &BTreeMap<String, Vec<usize>>) {
         let Some(run) = self.place.rsplit_once(':').and_then(|(file, _)| run.get(file)) else {
             return;
         };
@@ -144,13 +144,13 @@ impl Excerpt {
     }
 
     /// The source of the line with this number. Empty if the excerpt has no such line.
-    pub(super) fn line(&self, number: usize) -> &str {
+    pub(crate) fn line(&self, number: usize) -> &str {
         number.checked_sub(self.first).and_then(|index| self.lines.get(index)).map_or("", |it| it)
     }
 
     /// Removes the lines that overlap with `shown`. Returns `None` if `shown` already contains the
     /// line that this excerpt is about.
-    pub(super) fn without(mut self, shown: &Self) -> Option<Self> {
+    pub(crate) fn without(mut self, shown: &Self) -> Option<Self> {
         let [file, other_file] = [&self, shown].map(|it| it.place.rsplit_once(':').unzip().0);
         if file != other_file {
             return Some(self);
@@ -170,7 +170,7 @@ impl Excerpt {
 }
 
 /// The name of the function that this line begins.
-pub(super) fn function_in(line: &str, keyword: &str) -> Option<String> {
+pub(crate) fn function_in(line: &str, keyword: &str) -> Option<String> {
     let code = line.split("//").next()?;
     let name = match code.strip_prefix(keyword).map(str::trim_start) {
         // A Go method has its receiver before its name. A closure never begins a line.

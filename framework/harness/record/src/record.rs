@@ -1,12 +1,12 @@
 //! The record in which a battery process reports a completed run.
 
-use std::fmt;
 use std::time::Duration;
 
+use lab_report::{Failure, Note, Verdict};
 use serde::{Deserialize, Serialize};
 
 use crate::coverage::Coverage;
-use crate::{Failure, Note, Order, Overload, Variables};
+use crate::{Order, Overload, Variables};
 
 /// The longest record without a picture. The battery shortens a longer failure.
 pub const RECORD_BYTES_MAX: usize = 256 * 1024;
@@ -17,66 +17,6 @@ const VARIABLES_BYTES_MAX: usize = 15 << 20;
 /// The coverage points may add this many bytes.
 const COVERAGE_BYTES_MAX: usize = 1 << 20;
 const NOTES_MAX: usize = 16;
-
-/// The result of a run. The grader also uses it for a run that the harness did not see to its end.
-#[derive(
-    Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize,
-)]
-#[serde(rename_all = "snake_case")]
-pub enum Verdict {
-    /// Every check held.
-    Pass,
-    /// A rule was broken.
-    Fail,
-    /// The run was stopped at a limit, or its process died.
-    Aborted,
-    /// The machine was overloaded, or a checker ran out of budget, so the run tells nothing about
-    /// the code.
-    Inconclusive,
-    /// The framework itself has a bug.
-    #[default]
-    FrameworkError,
-}
-
-impl Verdict {
-    /// All outcomes.
-    pub const ALL: [Self; 5] =
-        [Self::Pass, Self::Fail, Self::Aborted, Self::Inconclusive, Self::FrameworkError];
-
-    /// The name in the grader's reports.
-    pub fn name(self) -> &'static str {
-        match self {
-            Verdict::Pass => "passed",
-            Verdict::Fail => "failed",
-            Verdict::Aborted => "aborted",
-            Verdict::Inconclusive => "inconclusive",
-            Verdict::FrameworkError => "framework error",
-        }
-    }
-
-    /// Whether the outcome shows anything about the code under test. If not, the grader repeats the
-    /// run a few times. If no repetition helps, the score ignores the run.
-    pub fn counts(self) -> bool {
-        !matches!(self, Verdict::Inconclusive | Verdict::FrameworkError)
-    }
-
-    /// Whether the code under test broke a rule, or ended its process.
-    pub fn is_failure(self) -> bool {
-        self.counts() && self != Verdict::Pass
-    }
-}
-
-impl fmt::Display for Verdict {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(match self {
-            Verdict::Pass => "pass",
-            Verdict::Fail => "FAIL",
-            Verdict::Aborted => "ABORTED",
-            Verdict::Inconclusive => "INCONCLUSIVE",
-            Verdict::FrameworkError => "FRAMEWORK ERROR",
-        })
-    }
-}
 
 /// The statistics that the last line of a test's output shows.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]

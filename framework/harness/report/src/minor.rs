@@ -35,7 +35,7 @@ pub enum MinorKind {
 }
 
 impl Minor {
-    pub(super) fn in_lines(&self) -> [String; 3] {
+    pub(crate) fn in_lines(&self) -> [String; 3] {
         let why = match self.kind {
             MinorKind::Latent => "this is a latent violation, and the run showed no harm",
             MinorKind::Deviation => "this deviates from a rule, and the run showed no harm",

@@ -12,7 +12,7 @@ const REST_MAX: usize = 10;
 /// Returns the indexes of the lines from the last lock before `at` to the release of that lock.
 /// `head` is the first line of the function. A function that takes no lock runs under its caller's
 /// lock, so all of its lines are returned.
-pub(super) fn around(lines: &[&str], head: usize, at: usize) -> Range<usize> {
+pub(crate) fn around(lines: &[&str], head: usize, at: usize) -> Range<usize> {
     let end = end_of_function(lines, head).max(at);
     let (first, last) = match (head..=at).rfind(|it| takes_lock(lines[*it])) {
         Some(lock) => (lock.saturating_sub(1).max(head), release(lines, lock).max(at)),
@@ -59,7 +59,7 @@ fn releases_lock(line: &str) -> bool {
 }
 
 /// The line without its comment and its indentation.
-pub(super) fn code(line: &str) -> &str {
+pub(crate) fn code(line: &str) -> &str {
     line.split_once("//").map_or(line, |(code, _)| code).trim()
 }
 

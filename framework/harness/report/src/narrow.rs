@@ -1,7 +1,7 @@
 //! Chooses the lines of an excerpt that the terminal has room for.
 
-use super::critical_section::code;
-use super::excerpt::Excerpt;
+use crate::critical_section::code;
+use crate::excerpt::Excerpt;
 
 /// The keywords that begin a line of control flow.
 const BRANCHES: [&str; 11] =
@@ -11,7 +11,7 @@ impl Excerpt {
     /// Omits all but `count` lines, and returns the number of lines that stay. Lines that do
     /// nothing are dropped first, then those farthest from a marked line, or from the end if none
     /// is marked.
-    pub(super) fn narrow(&mut self, count: usize) -> usize {
+    pub(crate) fn narrow(&mut self, count: usize) -> usize {
         let shown_count = self.shown().count();
         if shown_count <= count {
             return shown_count;
@@ -37,17 +37,17 @@ impl Excerpt {
     }
 
     /// The numbers of the shown lines that do something, or have a mark.
-    pub(super) fn statements(&self) -> Vec<usize> {
+    pub(crate) fn statements(&self) -> Vec<usize> {
         self.shown().filter(|it| self.is_marked(*it) || is_statement(self.line(*it))).collect()
     }
 
-    pub(super) fn shown(&self) -> impl Iterator<Item = usize> {
+    pub(crate) fn shown(&self) -> impl Iterator<Item = usize> {
         self.numbers().filter(|number| !self.omitted.contains(number))
     }
 }
 
 /// Whether `line` is more than a blank line, a comment, the end of a block, or a logging call.
-pub(super) fn is_statement(line: &str) -> bool {
+pub(crate) fn is_statement(line: &str) -> bool {
     let code = code(line);
     !code.chars().all(|symbol| "})];,".contains(symbol)) && !is_message(code)
 }

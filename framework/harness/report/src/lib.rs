@@ -1,0 +1,45 @@
+//! A run that did not pass, as data, and the text of its report.
+//!
+//! `cargo test`, the grader and the picture all read the fields of a [`Failure`], and only `text` turns
+//! them into text. `quote` finds the source lines that it shows, and [`causes`] groups the failures of
+//! one bug. [`places`] tells the students' files from the lab's.
+//!
+//! This crate knows no test and no rule of Raft, and nothing of the protocol in `lab-record`.
+
+#![forbid(unsafe_code)]
+
+mod callees;
+mod cause;
+mod change;
+mod critical_section;
+pub mod evidence;
+mod excerpt;
+mod failure;
+mod group;
+mod kind;
+mod last_output;
+mod letters;
+mod minor;
+mod narrow;
+mod note;
+pub mod places;
+mod quote;
+mod step_source;
+mod text;
+mod unwritten;
+mod verdict;
+mod wrap;
+
+pub use cause::{Cause, Consequence, causes};
+pub use change::FieldChange;
+pub use excerpt::Excerpt;
+pub use failure::{
+    Beginning, EarlierViolation, Fact, FactKind, Failure, Hint, Link, RuleText, Step,
+};
+pub use kind::{FailureKind, FaultKind, Parameter};
+pub use last_output::busy_loop_notice;
+pub use letters::{LETTERS, Letter, lab_page};
+pub use minor::{DEFAULT_MINOR_CAP, Minor, MinorKind, shared_caps};
+pub use note::Note;
+pub use text::{counted, seconds};
+pub use verdict::Verdict;
