@@ -1,5 +1,7 @@
 //! Breaks the long lines of a report.
 
+use textwrap::{Options, WordSplitter};
+
 /// The width of a report, in characters.
 pub(crate) const WIDTH: usize = 120;
 /// A non-breaking space. `wrapped` prints it as an ordinary one.
@@ -8,22 +10,14 @@ pub(crate) const GLUE: &str = "\u{a0}";
 /// Breaks `line` at spaces. The lines after the first begin with `indent` spaces. A word that is too
 /// long stays whole.
 pub(crate) fn wrapped(line: &str, indent: usize) -> String {
-    let own_indent = line.len() - line.trim_start_matches(' ').len();
-    let mut text = line[..own_indent].to_owned();
-    let mut column = own_indent;
-    for (place, word) in line[own_indent..].split(' ').enumerate() {
-        let width = word.chars().count();
-        if indent < column && column + width >= WIDTH {
-            text += &format!("\n{:indent$}", "");
-            column = indent;
-        } else if place > 0 {
-            text.push(' ');
-            column += 1;
-        }
-        text += &word.replace(GLUE, " ");
-        column += width;
-    }
-    text
+    let words = line.trim_start_matches(' ');
+    let later_indent = " ".repeat(indent);
+    let options = Options::new(WIDTH)
+        .initial_indent(&line[..line.len() - words.len()])
+        .subsequent_indent(&later_indent)
+        .word_splitter(WordSplitter::NoHyphenation)
+        .break_words(false);
+    textwrap::fill(words, options).replace(GLUE, " ")
 }
 
 #[cfg(test)]
