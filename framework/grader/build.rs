@@ -1,6 +1,6 @@
 //! Packs the lab into a program that will run outside a checkout: a release build, or one that
 //! `cargo install --git` makes. Other builds carry nothing, so a change of the framework does not
-//! compile the grader again. Every build gets the tables of the tests.
+//! compile the grader again.
 
 #[allow(dead_code, reason = "the grader uses the rest")]
 #[path = "src/lab/layout.rs"]
@@ -14,26 +14,12 @@ use std::{env, fs};
 
 use walkdir::{DirEntry, WalkDir};
 
-/// The modules that `src/lab/test_crates.rs` includes, and their sources.
-const TABLES: [(&str, &str); 2] =
-    [("table", "tests/src/battery.rs"), ("optional_table", "tests/extensions/src/battery.rs")];
-
 fn main() -> Result<(), Box<dyn Error>> {
     println!("cargo::rerun-if-changed=build.rs");
     // Cargo starts this script in the package.
     let root = Path::new("../..");
     let out = PathBuf::from(env::var("OUT_DIR")?);
-    fs::write(out.join("tables.rs"), tables(root)?)?;
     Ok(fs::write(out.join("bundle.rs"), bundle(&root.canonicalize()?)?)?)
-}
-
-fn tables(root: &Path) -> Result<String, Box<dyn Error>> {
-    let mut code = String::new();
-    for (module, file) in TABLES {
-        println!("cargo::rerun-if-changed={}", root.join(file).display());
-        writeln!(code, "mod {module} {{\n{}}}", fs::read_to_string(root.join(file))?)?;
-    }
-    Ok(code)
 }
 
 fn bundle(root: &Path) -> Result<String, Box<dyn Error>> {

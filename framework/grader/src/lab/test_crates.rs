@@ -24,9 +24,10 @@ macro_rules! tests {
     };
 }
 
-// This defines the modules `table` and `optional_table`. `build.rs` generates it, because their
-// paths differ in a hand-out.
-include!(concat!(env!("OUT_DIR"), "/tables.rs"));
+#[path = "../../../../tests/extensions/src/battery.rs"]
+mod optional_table;
+#[path = "../../../../tests/src/battery.rs"]
+mod table;
 
 impl Block {
     /// Whether its tests start servers of the crate `name`, or of one that needs it.
