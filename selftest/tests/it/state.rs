@@ -40,7 +40,7 @@ impl Extra for Plain {}
 #[test]
 fn a_step_has_the_fields_that_it_has_changed_each_with_its_line() {
     let (run, picture) = with_extra::<Plain>();
-    let commit = change(&run, "commit_index").expect(&run.text());
+    let commit = change(&run, "commit_index").unwrap_or_else(|| panic!("{}", run.text()));
     assert_eq!([&commit.before, &commit.after], ["0", "1"]);
     let (file, line) = commit.source.as_ref().and_then(|it| it.split_once(':')).expect("a line");
     let source = std::fs::read_to_string(format!("{}/../{file}", env!("CARGO_MANIFEST_DIR")));
@@ -169,7 +169,7 @@ fn large_logs_keep_the_steps_of_the_trail_and_say_what_is_left_out() {
 #[test]
 fn a_stuck_call_begins_with_the_line_where_it_waits() {
     let (run, _) = drawn(named("2B::basic_agree"), submission::<StartsForEver>());
-    let first = failure(&run).trail.first().expect(&run.text());
+    let first = failure(&run).trail.first().unwrap_or_else(|| panic!("{}", run.text()));
     assert!(first.words.starts_with("`start` of server"), "{}", run.text());
     assert!(first.source.as_ref().is_some_and(|it| it.contains("broken/mod.rs")), "{}", run.text());
     assert_eq!(failure(&run).focus.first(), first.source.as_ref());

@@ -71,7 +71,7 @@ impl Runner<'_> {
 
     /// Repeats a trial that continued after a minor violation, and stops it at that violation.
     fn stopped_at_violation(&self, run: TestRun) -> TestRun {
-        if !run.findings.deferred.is_some()
+        if run.findings.deferred.is_none()
             || run.is_scripted_failure()
             || self.config.clock != Clock::Virtual
         {

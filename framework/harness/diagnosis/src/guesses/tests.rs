@@ -19,10 +19,8 @@ fn violation(breach: Breach) -> Violation {
 
 /// A run that has had the `earlier` violations, and has failed with the `last` one.
 fn findings(earlier: &[Breach], last: Violation) -> Findings {
-    let mut findings = Findings::default();
-    findings.warnings = earlier.iter().copied().map(violation).collect();
-    findings.violation = Some(last);
-    findings
+    let warnings = earlier.iter().copied().map(violation).collect();
+    Findings { warnings, violation: Some(last), ..Findings::default() }
 }
 
 fn targeting(rules: &'static [&'static str]) -> TestPurpose {
