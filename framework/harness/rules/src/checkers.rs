@@ -182,7 +182,7 @@ impl Checkers {
         self.look_up(|it| (it.present(server), it.servers[server].terms.returned_min(now())))
     }
 
-    /// Checks the state that `who` has returned. `term_min` comes from [`Checkers::ask`].
+    /// Checks the state that `who` has returned. `term_min` comes from [`Checkers::incarnation_and_term`].
     pub fn state_returned(&self, who: ServerIncarnation, state: State, term_min: u64) {
         self.judge(who.server, |known| known.state_returned(who, state, term_min));
         let mut cluster = self.shared.cluster.lock();
