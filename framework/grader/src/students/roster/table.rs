@@ -126,6 +126,7 @@ impl Table {
             Some((separator, rest)) => (separator, rest),
             None => (likeliest_separator(&text), text.as_str()),
         };
+        let text = &without_blanks_before_quotes(text, separator);
         let mut rows = rows(text, separator);
         check_quotes(&rows, text)?;
         let Some(at) = head_among(&rows) else {
@@ -244,26 +245,32 @@ fn rows(text: &str, separator: char) -> Vec<Row> {
     rows
 }
 
-/// Refuses the cells in which a quote does not mean what its author thinks. The reader accepts any
-/// text, and would take the rows after an open quote for a part of its cell.
+/// People type `ann, "Doe, Ann"`, but in CSV a quote only counts at the beginning of a cell.
+fn without_blanks_before_quotes(text: &str, separator: char) -> String {
+    let mut pieces: Vec<&str> = text.split('"').collect();
+    for unquoted in pieces.iter_mut().step_by(2) {
+        let trimmed = unquoted.trim_end_matches(' ');
+        if trimmed.ends_with([separator, '\n']) {
+            *unquoted = trimmed;
+        }
+    }
+    pieces.join("\"")
+}
+
+/// Refuses an open quote. The reader accepts any text, and would take the rows after it for a part of
+/// its cell.
 fn check_quotes(rows: &[Row], text: &str) -> Result<(), LineError> {
     let lines: Vec<&str> = text.split_inclusive('\n').collect();
     for (at, row) in rows.iter().enumerate() {
         let end = rows.get(at + 1).map_or(lines.len(), |next| next.line - 1);
         let source = lines[row.line - 1..end].concat();
         let mut rest = source.as_str();
-        for cell in &row.cells {
-            let why = if cell.starts_with(' ') && cell.trim_start().starts_with('"') {
-                "a quote follows a blank; remove the blank"
-            } else if cell.contains('\n') || cell.matches('"').count() % 2 == 1 {
-                "a quote begins here and does not end"
-            } else {
-                continue;
-            };
+        let is_suspect = |cell: &&String| cell.contains('\n') || cell.matches('"').count() % 2 == 1;
+        for cell in row.cells.iter().filter(is_suspect) {
             // Such a cell is right only if the file has it in quotes.
             let quoted = format!("\"{}\"", cell.replace('"', "\"\""));
             let Some((_, after)) = rest.split_once(&quoted) else {
-                return Err(LineError(row.line, why.to_owned()));
+                return Err(LineError(row.line, "a quote begins here and does not end".to_owned()));
             };
             rest = after;
         }

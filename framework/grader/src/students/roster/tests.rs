@@ -51,6 +51,7 @@ fn a_roster_means_the_same_in_every_form() {
         "name,days_late,file\n\"Quill, Zoë\",0,ann.zip\nBob,2,bob.zip\n".into(),
         clean.replace('\n', "\r").into(),
         clean.trim_end().into(),
+        clean.replace(",\"", ", \"").into(),
         "\u{feff}File;Name;Days late\r\nann.zip;Quill, Zoë;0\r\nbob.zip;Bob;1,5\r\n".into(),
         utf_16("file\tname\tdays_late\nann.zip\tQuill, Zoë\t0\nbob.zip\tBob\t2\n"),
         clean.chars().map(|symbol| symbol as u8).collect(),
@@ -71,7 +72,6 @@ fn a_line_that_makes_no_sense_is_named() {
         ("file,name\nann,\"A\nB\"\nbob,\"Bob\ncyd,\"Cyd\"\n", ":4  a quote begins here"),
         ("file,name\nann,\"Ann\nbob,\"Bob\n", ":2  a quote begins here"),
         ("file,name\nann,Ann\nbob,\"Bob", ":3  a quote begins here"),
-        ("file,name\nann, \"Quill, Ann\"\n", ":2  a quote follows a blank"),
         ("file,name,days_late\nann,Quill,1,0\n", ":2  it has more cells"),
     ] {
         let message = parse(roster).expect_err(roster);
