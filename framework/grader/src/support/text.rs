@@ -8,7 +8,7 @@ use unicode_normalization::char::is_combining_mark;
 /// a few names cannot tell apart.
 const WESTERN_DOMAIN: &[u8] = b"fr";
 
-/// Decodes the file of a spreadsheet, and drops its byte order mark. UTF-16 needs that mark.
+/// Decodes a file, and drops its byte order mark. UTF-16 needs that mark.
 pub(crate) fn decode(bytes: &[u8]) -> String {
     let mut detector = EncodingDetector::new(Iso2022JpDetection::Deny);
     detector.feed(bytes, true);

@@ -113,11 +113,13 @@ impl Sources {
     }
 }
 
-/// Decodes a source, or returns `None` for a binary file. Bytes that are not UTF-8 are replaced,
-/// which affects only comments and strings.
+/// Decodes a source, or returns `None` for a binary file. UTF-8 stays as it is, with any byte order
+/// mark, because stored results recognise an upload by the digest of its text.
 fn as_text(bytes: &[u8]) -> Option<String> {
-    let (decoded, _, has_errors) = encoding_rs::UTF_8.decode(bytes);
-    if has_errors && text::is_binary(&decoded) { None } else { Some(decoded.into_owned()) }
+    match str::from_utf8(bytes) {
+        Ok(text) => Some(text.to_owned()),
+        Err(_) => Some(text::decode(bytes)).filter(|decoded| !text::is_binary(decoded)),
+    }
 }
 
 /// Renames files to the letter case of their `mod` declarations. Returns a remark for each.
@@ -153,5 +155,17 @@ pub(super) fn read(from: impl Read, path: &str, all_bytes: &mut u64) -> Content 
     match *all_bytes {
         ..=ALL_BYTES_MAX => Ok(bytes),
         _ => Err(Refusal::TooLargeTogether { limit_bytes: ALL_BYTES_MAX }),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_source_keeps_the_text_that_stored_digests_cover() {
+        assert_eq!(as_text("\u{feff}// Zoë".as_bytes()).as_deref(), Some("\u{feff}// Zoë"));
+        assert_eq!(as_text(b"// Zo\xeb").as_deref(), Some("// Zoë"));
+        assert_eq!(as_text(b"\x7fELF\xff"), None);
     }
 }
