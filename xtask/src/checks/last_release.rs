@@ -44,7 +44,8 @@ fn reference_passes_with_hidden_tests(sh: &Shell, release: &Path) -> Result<()> 
         cmd!(sh, "./grade.sh {submission} --grading {points} --hidden {hidden} {ONE_RUN...}");
     let results = format!("{FOLDER}/reference-results");
     grade.args(["--out", &results]).run()?;
-    find("2H::leader_is_cut_off", &sh.read_file(format!("{results}/reference/grading.json"))?).map(drop)
+    find("2H::leader_is_cut_off", &sh.read_file(format!("{results}/reference/grading.json"))?)
+        .map(drop)
 }
 
 /// Exit code 1 means that the submission was built, and that its tests failed.
