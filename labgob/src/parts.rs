@@ -45,16 +45,6 @@ impl<'a> Elements<'a> {
         let Item::Seq(left) = Item::read(&mut rest)? else { return None };
         Some(Self { rest, left })
     }
-
-    /// How many elements are left, if the bytes are not damaged. Reads none of them.
-    pub fn len(&self) -> usize {
-        self.left
-    }
-
-    /// Whether no element is left.
-    pub fn is_empty(&self) -> bool {
-        self.left == 0
-    }
 }
 
 impl<'a> Iterator for Elements<'a> {

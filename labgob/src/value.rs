@@ -113,20 +113,6 @@ impl<'a> Value<'a> {
         }
     }
 
-    /// The value as an option. `Some(x)` has the bytes of `x`, so the outer `None` only means
-    /// damaged bytes.
-    pub fn as_option(self) -> Option<Option<Self>> {
-        match self.item()? {
-            Item::Nil => Some(None),
-            _ => Some(Some(self)),
-        }
-    }
-
-    /// All [`elements`](Self::elements) of a sequence.
-    pub fn as_seq(self) -> Option<Vec<Self>> {
-        self.elements().map(Iterator::collect)
-    }
-
     /// The keys and values of a map or a struct.
     pub fn as_map(self) -> Option<Vec<(Self, Self)>> {
         let mut rest = self.bytes;

@@ -44,14 +44,6 @@ impl Place {
             Self::Guest(line) => line.line,
         }
     }
-
-    /// The number of its column. A guest's place is a whole line, so it begins at 1.
-    pub fn column(self) -> u32 {
-        match self {
-            Self::Rust(location) => location.column(),
-            Self::Guest(_) => 1,
-        }
-    }
 }
 
 impl fmt::Display for Place {

@@ -5,7 +5,7 @@ use lab_tests::{Submission, TESTS, Test};
 use labrt_host::RunConfig;
 
 pub fn runner<'a>(test: &'a Test, submission: Submission, config: &'a RunConfig) -> Runner<'a> {
-    Runner { battery: Battery::of(TESTS), test, submission, config, settings: Settings::default() }
+    Runner { battery: Battery::new(TESTS), test, submission, config, settings: Settings::default() }
 }
 
 /// A runner whose run fails at its end, so that correct servers get a report and a picture.

@@ -30,6 +30,3 @@ pub use page::{fill, page};
 pub use shards::Group;
 pub use state_update::{StateUpdate, UpdateKind};
 pub use terminal::{View, trace};
-
-/// The earlier name of [`trace()`].
-pub use terminal::trace as story;

@@ -192,7 +192,7 @@ pub struct Battery<'a> {
 
 impl<'a> Battery<'a> {
     /// A battery whose points are not known.
-    pub const fn of(tests: &'a [Test]) -> Self {
+    pub const fn new(tests: &'a [Test]) -> Self {
         Self { tests, points: |_| None }
     }
 }

@@ -49,9 +49,9 @@ fn saved_values_are_read_without_their_types() {
     encoder.encode(&[Entry { term: 1, command: vec![7; 3] }]).expect("a log");
     let values = Value::parse_all(encoder.as_bytes()).expect("four values");
     assert_eq!(values[0].as_i64(), Some(-3));
-    assert_eq!(values[1].as_option().flatten().and_then(Value::as_str), Some("x"));
+    assert_eq!(values[1].as_str(), Some("x"));
     assert_eq!(values[2].variant(), Some("Pair"));
-    assert_eq!(values[3].as_seq().map(|entries| entries.len()), Some(1));
+    assert_eq!(values[3].elements().map(Iterator::count), Some(1));
     let lines: Vec<_> = values.iter().map(Value::to_string).collect();
     assert_eq!(lines, ["-3", "\"x\"", "{Pair: [\"Leaf\", 2]}", "[{term: 1, command: <3 bytes>}]"]);
     Value::parse(encoder.as_bytes()).expect_err("there is more than one");

@@ -52,7 +52,7 @@ fn real_failures() -> Vec<Run> {
     for test in TESTS.iter().filter(|test| names.contains(&test.name)) {
         for (seed, submission) in (1..=12).zip(submissions.into_iter().cycle()) {
             let config = &RunConfig::virtual_time(seed);
-            let battery = Battery::of(TESTS);
+            let battery = Battery::new(TESTS);
             let run =
                 Runner { battery, test, submission, config, settings: Settings::default() }.run();
             runs.push((test, seed, run.failure().expect("it fails each test").clone()));
