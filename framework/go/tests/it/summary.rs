@@ -15,9 +15,10 @@ fn the_result_line_names_what_was_skipped() {
         .edit(") Save(", ") SaveStateAndSnapshot(")
         .edit("disk.Save(", "disk.SaveStateAndSnapshot(");
     let output = edition_2020.run("2D one_vote snapshot_once").passes();
+    let count = lab_tests::TESTS.iter().filter(|test| test.part == "2X").count();
     assert_eq!(
         output.after("result  "),
-        "no bug and no risk found in 1 run of raft; skipped all of 2D, 1 of the 45 tests of 2X"
+        format!("no bug and no risk found in 1 run of raft; skipped all of 2D, 1 of the {count} tests of 2X")
     );
     let unwritten = Solution::correct().edit("rf.currentTerm, command}", "rf.currentTerm, nil}");
     assert_eq!(
