@@ -30,7 +30,7 @@ pub(crate) fn table(reports: &[Report]) -> String {
     let has_final = reports.iter().any(Report::has_final_column);
     let unchecked =
         |report: &Report| report.unchecked_rules().into_iter().collect::<Vec<_>>().join(" ");
-    let mut remarks = vec![
+    let mut optional_columns = vec![
         ("unchecked_rules", reports.iter().map(unchecked).collect()),
         ("grader_note", mixed::notes(reports)),
         ("grader_lateness", reports.iter().map(Report::lateness).collect()),
@@ -38,7 +38,7 @@ pub(crate) fn table(reports: &[Report]) -> String {
         ("grader_sandbox", reports.iter().map(Report::missing_sandbox).collect()),
         ("grader_similarity", reports.iter().map(similarity).collect()),
     ];
-    remarks.retain(|(_, cells)| cells.iter().any(|cell| !cell.is_empty()));
+    optional_columns.retain(|(_, cells)| cells.iter().any(|cell| !cell.is_empty()));
 
     let mut head = vec!["submission", "status"];
     head.extend(&parts);
@@ -49,7 +49,7 @@ pub(crate) fn table(reports: &[Report]) -> String {
     if has_final {
         head.extend(["percent_off", "final"]);
     }
-    head.extend(remarks.iter().map(|(heading, _)| heading));
+    head.extend(optional_columns.iter().map(|(heading, _)| heading));
     let mut rows = vec![head.into_iter().map(str::to_owned).collect()];
     for (at, report) in reports.iter().enumerate() {
         let score = report.score;
@@ -71,7 +71,7 @@ pub(crate) fn table(reports: &[Report]) -> String {
                 report.final_cell().map(number).unwrap_or_default(),
             ]);
         }
-        cells.extend(remarks.iter().map(|(_, column)| column[at].clone()));
+        cells.extend(optional_columns.iter().map(|(_, column)| column[at].clone()));
         rows.push(cells);
     }
     text(&rows)
