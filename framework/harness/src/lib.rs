@@ -14,10 +14,10 @@
 //! fn restart_while_away(lab: &Lab) {
 //!     let cluster = lab.cluster(3, Net::Reliable);
 //!     cluster.agree(3); // submits a command, and waits until three servers have applied it
-//!     let follower = cluster.after(cluster.check_one_leader(), 1);
+//!     let follower = cluster.after(cluster.check_one_leader(), 1); // the next server
 //!     cluster.disconnect(follower);
-//!     cluster.agree_times(5, 2);
-//!     cluster.restart(follower);
+//!     cluster.agree_times(5, 2); // five commands, each applied by two servers
+//!     cluster.restart(follower); // this also connects it again
 //!     cluster.agree(3);
 //! }
 //!
@@ -38,13 +38,14 @@
 //! | start Raft servers | `lab.cluster`, `lab.cluster_with` | [`Lab`](cluster::Lab) |
 //! | start a service | `lab.kv_cluster`, `lab.ctrler_cluster`, `lab.sharded_cluster` | [`Lab`](cluster::Lab) |
 //! | crash, restart or partition servers | `crash`, `restart`, `disconnect`, `connect`, `cut` | [`Group`](cluster::Group) |
-//! | commit commands, and find the leader | `agree`, `one`, `check_one_leader` | [`Cluster`](cluster::Cluster) |
+//! | pick servers | `after`, `all_but`, `everyone` | [`Group`](cluster::Group) |
+//! | commit commands, and find the leader | `agree`, `one`, `check_one_leader` | [`Group`](cluster::Group) |
 //! | read and write keys | `get`, `put`, `append`, `check_value` | [`Client`](cluster::Client) |
 //! | wait, draw numbers, or fail | `sleep_ms`, `chance`, `check`, `fail` | [`World`](cluster::World) |
 //! | see or forge messages | [`Wiretap`](cluster::Wiretap), [`ScriptedPeers`](cluster::ScriptedPeers) | [`messages`] |
 //! | let the seed choose the faults | [`Plan`](random::Plan), [`Nemesis`](random::Nemesis) | [`random`] |
 //!
-//! A `Lab` and each cluster have the methods of `World` too.
+//! A [`Cluster`](cluster::Cluster) is a `Group` of Rafts. A `Lab` and each group have the methods of `World` too.
 //!
 //! # What fails a test
 //!
@@ -53,7 +54,7 @@
 //!
 //! A *latent violation*, such as a second vote in a term, has not caused harm yet. It fails a test that
 //! names its rule, and is a warning otherwise. [`Test::failing_for`] chooses the violations one by one
-//! instead. Each kind is a constant of [`Breach`](rules::Breach):
+//! instead, and every test of the battery does so. Each kind is a constant of [`Breach`](rules::Breach):
 //!
 //! ```
 //! # use lab_harness::Test;

@@ -64,7 +64,7 @@ fn every_letter_of_every_rule_has_a_mutant_or_a_reason() {
         assert_ne!(
             letters.contains_key(rule.id),
             without,
-            "{} must have a mutant or be in WITHOUT_LETTERS, not both",
+            "{} needs either a mutant in selftest/mutants, or its ID in WITHOUT_LETTERS",
             rule.id
         );
     }

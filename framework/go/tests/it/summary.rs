@@ -18,7 +18,9 @@ fn the_result_line_names_what_was_skipped() {
     let count = lab_tests::TESTS.iter().filter(|test| test.part == "2X").count();
     assert_eq!(
         output.after("result  "),
-        format!("no bug and no risk found in 1 run of raft; skipped all of 2D, 1 of the {count} tests of 2X")
+        format!(
+            "no bug and no risk found in 1 run of raft; skipped all of 2D, 1 of the {count} tests of 2X"
+        )
     );
     let unwritten = Solution::correct().edit("rf.currentTerm, command}", "rf.currentTerm, nil}");
     assert_eq!(
