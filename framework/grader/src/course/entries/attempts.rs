@@ -28,7 +28,7 @@ pub(super) struct Choice {
     pub(super) uploads: Vec<Counting>,
 }
 
-/// What happens to the attempt that an earlier command has recorded in `decisions.csv`. An attempt
+/// The change to the attempt that an earlier command has recorded in `decisions.csv`. An attempt
 /// that the instructor has typed there always stays.
 pub(super) enum Change {
     Keep,
