@@ -255,9 +255,9 @@ impl Specimen {
         let in_start = self.insert.contains_key("start");
         let judged = runs.iter().filter(|run| {
             let replay = run["replay"].as_str().unwrap_or_default();
-            let is_aimed = replay.contains(" 2X::");
+            let is_targeted = replay.contains(" 2X::");
             let is_too_early = in_start && replay.contains("initial_election");
-            !is_aimed && !is_too_early
+            !is_targeted && !is_too_early
         });
         let judged: Vec<&&Value> = judged.collect();
         if judged.is_empty() {

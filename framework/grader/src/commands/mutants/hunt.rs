@@ -89,10 +89,10 @@ impl<'a> Hunt<'a> {
         // Whether a classic test has caught the mutant with this seed, and whether a targeted one
         // has.
         let mut by_classic = false;
-        let mut by_aimed = false;
+        let mut by_targeted = false;
         for (test, catches) in tests {
             let by_column =
-                if part_of(test).ends_with('X') { &mut by_aimed } else { &mut by_classic };
+                if part_of(test).ends_with('X') { &mut by_targeted } else { &mut by_classic };
             let has_run_enough = self.seed_count(test) <= number % self.seeds_per_round;
             if self.ended.contains(&round)
                 || has_run_enough
