@@ -93,6 +93,12 @@ pub struct Order {
     /// has already met them.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub ignores_amounts: bool,
+    /// Whether the run ends with its verdict, without the replays that explain a failure.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_brief: bool,
+    /// The name of a violation that fails the run, even if it is only a warning in this test.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub fails_on: Option<String>,
 }
 
 impl Order {
@@ -112,6 +118,8 @@ impl Order {
             coverage: false,
             without_state: false,
             ignores_amounts: false,
+            is_brief: false,
+            fails_on: None,
         }
     }
 

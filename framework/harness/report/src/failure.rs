@@ -104,6 +104,11 @@ pub struct Failure {
     /// How many of four distractions from the bug the run has: restarts, snapshots, random faults,
     /// and unusual parameters.
     pub circumstance_count: usize,
+    /// The number of scheduler steps of the failed trial. 0 if it is not known.
+    pub step_count: u64,
+    /// Whether the run has ended with its verdict, so that a replay would add a trail.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub is_brief: bool,
     /// Advice.
     pub hint: Option<Hint>,
     /// The end of the output of a process that died, below a line that describes it.

@@ -44,7 +44,12 @@ impl Breach {
     /// The violation of `failure`, if it has one.
     #[doc(hidden)]
     pub fn from_failure(failure: &lab_report::Failure) -> Option<Self> {
-        let name = failure.violation()?;
+        Self::from_name(failure.violation()?)
+    }
+
+    /// The violation with this name.
+    #[doc(hidden)]
+    pub fn from_name(name: &str) -> Option<Self> {
         Self::all().find(|it| it.name() == name)
     }
 

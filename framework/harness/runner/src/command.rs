@@ -43,7 +43,7 @@ pub fn main(battery: Battery<'_>, submission: Submission) -> ExitCode {
     let tests: Vec<_> = battery.tests.iter().map(|it| it.with_trials_max(args.trials)).collect();
     let battery = Battery { tests: &tests, ..battery };
     let seed = args.seed.unwrap_or_else(|| labrt_host::random::unseeded() % SEED_LIMIT);
-    let replay = Replay { clock: args.clock(), seed };
+    let replay = Replay { clock: args.clock(), seed, fails_on: None };
     if args.libtest.list {
         list(battery, &args, submission);
         return ExitCode::from(PASSED);

@@ -25,6 +25,7 @@ const STEPS_MAX: usize = 20;
 pub(crate) struct Replay {
     pub(crate) clock: ClockKind,
     pub(crate) seed: u64,
+    pub(crate) fails_on: Option<Breach>,
 }
 
 impl Replay {
@@ -34,8 +35,10 @@ impl Replay {
         // is guaranteed to take the same steps.
         let release = if env!("LAB_PROFILE") == "release" { "--release " } else { "" };
         let feature = test.feature.map(|it| format!("--features {it} ")).unwrap_or_default();
+        let fail_on =
+            self.fails_on.map(|it| format!(" --fail-on {}", it.name())).unwrap_or_default();
         format!(
-            "cargo test {release}{feature}--test battery -- --exact {} --clock {} --seed {}",
+            "cargo test {release}{feature}--test battery -- --exact {} --clock {} --seed {}{fail_on}",
             test.name, self.clock, self.seed
         )
     }
@@ -47,6 +50,7 @@ pub(crate) struct Report<'a> {
     pub(crate) is_control: bool,
     pub(crate) verdict: Verdict,
     pub(crate) replay: Replay,
+    pub(crate) step_count: u64,
     pub(crate) failure: &'a RunError,
     pub(crate) runtime_warnings: &'a [RuntimeWarning],
     pub(crate) findings: &'a Findings,
@@ -77,6 +81,7 @@ impl Report<'_> {
             origin: self.diagnosis.origin.map(|it| it.symptom.to_owned()),
             is_safety: self.is_safety(),
             circumstance_count: circumstance_count(findings),
+            step_count: self.step_count,
             facts,
             trail: self.diagnosis.trail.clone(),
             focus: self.diagnosis.focus.clone(),

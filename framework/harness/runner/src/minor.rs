@@ -56,14 +56,15 @@ impl Runner<'_> {
         let others = violations.filter(|it| Some(it.breach) != first.breach());
         let warnings: Vec<Note> =
             others.map(|it| notes::from_violation(it, self.battery)).collect();
-        let mut run = self.with_evidence(self.shrink(self.stopped_at_violation(first)));
+        let mut run = self.explained(self.stopped_at_violation(first));
         warnings.into_iter().for_each(|warning| run.add_new_note(warning));
         // Replay with the run's seed. The trial's seed would lead to different later trials, which
         // might show harm.
         if let Some(failure) = run.failure_mut()
             && self.config.clock == Clock::Virtual
         {
-            let replay = Replay { clock: lab_record::ClockKind::Virtual, seed: self.config.seed };
+            let clock = lab_record::ClockKind::Virtual;
+            let replay = Replay { clock, seed: self.config.seed, fails_on: self.settings.fails_on };
             failure.replay = replay.command(self.test);
         }
         run

@@ -6,6 +6,7 @@ use std::process::ExitCode;
 use lab_cluster::Submission;
 use lab_record::{Order, Ordered, RunSummary};
 use lab_report::{Failure, FailureKind, Verdict};
+use lab_rules::Breach;
 use lab_trace::Purpose;
 
 use crate::test::Battery;
@@ -40,11 +41,18 @@ fn complete(
 }
 
 fn run(order: &Order, battery: Battery<'_>, submission: Submission) -> RunSummary {
-    let Some(test) = battery.tests.iter().find(|test| test.name == order.test) else {
-        let message = format!("the battery has no test `{}`", order.test);
+    let unknown = |what: &str, name: &str| {
+        let message = format!("the battery has no {what} `{name}`");
         let failure = Failure::new(&order.test, Verdict::FrameworkError, message);
-        return RunSummary::not_passed(failure.with_kind(FailureKind::LabError));
+        RunSummary::not_passed(failure.with_kind(FailureKind::LabError))
     };
+    let Some(test) = battery.tests.iter().find(|test| test.name == order.test) else {
+        return unknown("test", &order.test);
+    };
+    let fails_on = order.fails_on.as_deref().and_then(Breach::from_name);
+    if let (Some(name), None) = (&order.fails_on, fails_on) {
+        return unknown("warning", name);
+    }
     let test = &test.with_trials_max(order.trials_max);
     let config = &config(order.clock, order.seed);
     let settings = Settings {
@@ -52,6 +60,8 @@ fn run(order: &Order, battery: Battery<'_>, submission: Submission) -> RunSummar
         measures_coverage: order.coverage,
         omits_state: order.without_state,
         ignores_amounts: order.ignores_amounts,
+        is_brief: order.is_brief,
+        fails_on,
     };
     let runner = Runner { battery, test, submission, config, settings };
     if order.only_harm {

@@ -138,7 +138,7 @@ fn find_shorter(runner: &Runner<'_>, failed: &TestRun) -> Option<TestRun> {
 /// Repeats the failed trial with a recorder. `None` if it did not take the same steps.
 fn record(runner: &Runner<'_>, failed: &TestRun) -> Option<Picture> {
     let (again, picture) = record_again(runner, failed);
-    (again.event_hash == failed.event_hash).then_some(picture)
+    (again.trial_hash == failed.trial_hash).then_some(picture)
 }
 
 /// The picture shows only the last operations of a history.

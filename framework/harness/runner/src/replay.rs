@@ -30,10 +30,28 @@ impl Drop for EndOnDrop<'_> {
 }
 
 impl Runner<'_> {
-    /// Repeats a failed trial with a recorder, which gives its failure a trail and better guesses.
-    pub(crate) fn with_evidence(&self, failed: TestRun) -> TestRun {
+    /// Shrinks a failed trial, and gives its failure a trail. A brief run only marks the failure.
+    pub(crate) fn explained(&self, mut failed: TestRun) -> TestRun {
+        if !self.settings.is_brief {
+            let event_hash = failed.event_hash;
+            return TestRun { event_hash, ..self.with_evidence(self.shrink(failed)) };
+        }
+        if self.can_explain(&failed)
+            && let Some(failure) = failed.failure_mut()
+        {
+            failure.is_brief = true;
+        }
+        failed
+    }
+
+    fn can_explain(&self, failed: &TestRun) -> bool {
         let is_repeatable = self.config.clock == Clock::Virtual && failed.steps <= STEPS_MAX;
-        if !failed.verdict().is_failure() || !is_repeatable || self.settings.is_control {
+        failed.verdict().is_failure() && is_repeatable && !self.settings.is_control
+    }
+
+    /// Repeats a failed trial with a recorder, which gives its failure a trail and better guesses.
+    fn with_evidence(&self, failed: TestRun) -> TestRun {
+        if !self.can_explain(&failed) {
             return failed;
         }
         // The diagnosis reads whatever a submission has sent. If a bug makes it panic, keep the
@@ -77,7 +95,7 @@ impl Runner<'_> {
         let record = |selection| {
             let recorder = Recorder::new(purpose).with_state(selection);
             Some(self.record_trial(run.trial.clone(), recorder))
-                .filter(|(again, _)| again.event_hash == run.event_hash)
+                .filter(|(again, _)| again.trial_hash == run.trial_hash)
         };
         let record_planned = |plan: &Option<Selection>| {
             let (again, picture) = record(plan.clone()?)?;
@@ -116,7 +134,7 @@ impl TestRun {
     /// Whether this is the same run as `first`. It also compares the violations, because a recorder
     /// allocates memory, which could change a size that the test measures.
     pub(crate) fn repeats(&self, first: &Self) -> bool {
-        self.event_hash == first.event_hash
+        self.trial_hash == first.trial_hash
             && self.fails_like(first)
             && self.findings.violation == first.findings.violation
     }

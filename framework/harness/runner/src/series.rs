@@ -42,7 +42,7 @@ impl Runner<'_> {
             if run.is_minor() {
                 minor.push(run);
             } else if is_final(&run) {
-                let mut failed = self.with_evidence(self.shrink(run));
+                let mut failed = self.explained(run);
                 if let RunResult::Panicked { is_first, .. } = &mut failed.result {
                     *is_first &= minor.is_empty();
                 }

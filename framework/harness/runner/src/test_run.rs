@@ -23,8 +23,11 @@ pub struct TestRun {
     pub(crate) trial: Trial,
     /// The warnings and remarks of all trials.
     pub notes: Vec<Note>,
-    /// A hash of all steps. The same seed gives the same hash. 0 under the real clock.
+    /// A hash of all steps, before any shrinking. The same seed gives the same hash. 0 under the real
+    /// clock.
     pub event_hash: u64,
+    /// The hash of `trial` alone. A replay of that trial must have it too.
+    pub(crate) trial_hash: u64,
     /// The number of steps of all threads. 0 under the real clock.
     pub steps: u64,
     /// How overloaded the machine was; only under the real clock.

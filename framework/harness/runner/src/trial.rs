@@ -50,6 +50,11 @@ pub struct Settings {
     pub omits_state: bool,
     /// Whether the run ignores limits on counts and sizes. A grader sets this under the real clock.
     pub ignores_amounts: bool,
+    /// Whether the run ends with its verdict. Its failure is then neither shrunk nor replayed, which
+    /// would take many times as long.
+    pub is_brief: bool,
+    /// A violation that fails the run, even if it is only a warning in this test.
+    pub fails_on: Option<Breach>,
 }
 
 /// A trial that is over, and has no verdict yet.
@@ -81,8 +86,9 @@ impl Runner<'_> {
         logging::install();
         let test = *self.test;
         let submission = self.submission.limited_to(self.test.crates);
+        let fails_on = self.settings.fails_on;
         let criteria = Criteria {
-            fails_for: Box::new(move |breach| test.fails_for(breach)),
+            fails_for: Box::new(move |breach| test.fails_for(breach) || fails_on == Some(breach)),
             has_minor_failures: test.has_minor_failures(),
             ignores_amounts: self.settings.ignores_amounts,
             ignores_missing_saves: submission.lacks(Capability::Persistence),
@@ -139,6 +145,7 @@ impl Runner<'_> {
             result: RunResult::Passed,
             notes: warnings.chain(findings.remarks.clone()).chain(runtime_warnings).collect(),
             event_hash: outcome.report.event_hash,
+            trial_hash: outcome.report.event_hash,
             steps: outcome.report.steps,
             overload,
             coverage: None,
@@ -155,7 +162,8 @@ impl Runner<'_> {
             test: self.test,
             is_control: self.settings.is_control,
             verdict: verdict(error, &run.findings, overload, outcome.report.live_max as u64),
-            replay: Replay { clock, seed: outcome.report.seed },
+            replay: Replay { clock, seed: outcome.report.seed, fails_on: self.settings.fails_on },
+            step_count: outcome.report.steps,
             diagnosis: Diagnosis::new(&Run {
                 failure: error,
                 runtime_warnings: &outcome.warnings,
