@@ -14,8 +14,9 @@ without_battery_flags() {
             continue
         fi
         case $word in
-        --clock | --seed | --trials) has_battery_flags=yes is_value=yes ;;
-        --clock=* | --seed=* | --trials=* | --in-process) has_battery_flags=yes ;;
+        --clock | --seed | --trials | --fail-on | --rule) has_battery_flags=yes is_value=yes ;;
+        --clock=* | --seed=* | --trials=* | --fail-on=* | --rule=*) has_battery_flags=yes ;;
+        --in-process | --failed | --fail-fast) has_battery_flags=yes ;;
         *) set -- "$@" "$word" ;;
         esac
     done

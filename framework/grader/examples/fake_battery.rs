@@ -91,7 +91,14 @@ fn act(asked: Ordered) {
             let symptom = "a vote is not saved".to_owned();
             let rules = vec!["E5".to_owned(), "P2".to_owned()];
             let notes = vec![
-                Note::Warning { violation: None, symptom, rule: None, test: None, is_hazard: true },
+                Note::Warning {
+                    violation: None,
+                    symptom,
+                    rule: None,
+                    guess: None,
+                    test: None,
+                    is_hazard: true,
+                },
                 Note::ChecksOff { rules, why: "it cannot read Vote".to_owned() },
             ];
             let format = lab_picture::FORMAT;

@@ -47,6 +47,7 @@ fn fact(line: &str) -> Fact {
 pub(super) fn note(text: &str) -> Note {
     if let Some(warning) = text.strip_prefix("warning: ") {
         return Note::Warning {
+            guess: None,
             violation: None,
             symptom: warning.to_owned(),
             rule: None,

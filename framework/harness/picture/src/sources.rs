@@ -1,7 +1,6 @@
 //! Adds the lines of code that a picture names.
 
 use std::collections::BTreeSet;
-use std::path::Path;
 
 use lab_report::Excerpt;
 
@@ -35,11 +34,6 @@ impl Picture {
             _ => Excerpt::of(place, &read),
         };
         self.code = places.filter_map(excerpt).collect();
-    }
-
-    /// Like `add_sources`, but reads the files from the folder `project`.
-    pub fn add_sources_of(&mut self, project: &Path) {
-        self.add_sources(|file| std::fs::read_to_string(project.join(file)).ok());
     }
 }
 

@@ -6,7 +6,7 @@
 //! which writes a [`Record`]. The grader reads it with [`Record::parse`].
 //!
 //! A record has the [`coverage`] of a run, and how overloaded the machine was ([`Overload`]). Its
-//! failure is a type of `lab-report`.
+//! failure is a type of `lab-report`. Both sides keep the [`LastFailures`] of a working tree.
 //!
 //! A process can also get many orders, one after another. It then starts a new process for each run.
 //!
@@ -30,6 +30,7 @@
 
 mod accept;
 pub mod coverage;
+mod last_failures;
 mod order;
 mod overload;
 mod record;
@@ -40,6 +41,7 @@ pub mod system;
 mod variables;
 
 pub use accept::{Ordered, VARIABLE, accept};
+pub use last_failures::{LastFailure, LastFailures};
 pub use order::{ClockKind, Order, STUCK_IN_DEBUG};
 pub use overload::{MissedLimit, OWN_THREADS_MIN, Overload, SPIKE};
 pub use record::{Figures, RECORD_BYTES_MAX, Record, RecordError, RunSummary};

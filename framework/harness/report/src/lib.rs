@@ -12,6 +12,7 @@ mod callees;
 mod cause;
 mod change;
 mod critical_section;
+mod ending;
 pub mod evidence;
 mod excerpt;
 mod failure;
@@ -28,10 +29,12 @@ mod step_source;
 mod text;
 mod unwritten;
 mod verdict;
+mod warning;
 mod wrap;
 
 pub use cause::{Cause, Consequence, causes};
 pub use change::FieldChange;
+pub use ending::{CauseSummary, after_one_seed, list_causes, missing_code};
 pub use excerpt::Excerpt;
 pub use failure::{
     Beginning, EarlierViolation, Fact, FactKind, Failure, Hint, Link, RuleText, Step,
@@ -43,3 +46,4 @@ pub use minor::{DEFAULT_MINOR_CAP, Minor, MinorKind, shared_caps};
 pub use note::Note;
 pub use text::{counted, seconds};
 pub use verdict::Verdict;
+pub use warning::distinct_warnings;

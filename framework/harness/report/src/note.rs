@@ -20,6 +20,9 @@ pub enum Note {
         symptom: String,
         /// The rule that it proves to be broken.
         rule: Option<String>,
+        /// The likeliest rule, if it proves none.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        guess: Option<String>,
         /// A targeted test that this violation can fail.
         test: Option<String>,
         /// Whether this violation can fail the randomized tests.
@@ -70,8 +73,11 @@ impl Note {
 
     /// The text of a warning, without the prefix `warning:`. `None` for any other note.
     pub fn as_warning(&self) -> Option<String> {
-        let Self::Warning { symptom, rule, test, is_hazard, .. } = self else { return None };
-        let title = with_rule(symptom, rule.as_deref());
+        let Self::Warning { symptom, rule, guess, test, is_hazard, .. } = self else { return None };
+        let title = match guess {
+            Some(guess) => format!("{symptom} (see rule {guess})"),
+            None => with_rule(symptom, rule.as_deref()),
+        };
         Some(match (test, is_hazard) {
             (Some(test), true) => format!("{title}; this can fail {test} and the randomized tests"),
             (Some(test), false) => format!("{title}; this can fail {test}"),

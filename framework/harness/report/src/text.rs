@@ -168,11 +168,6 @@ impl Failure {
         format!("{}  {}", self.outcome, with_rule(&self.symptom, self.rule()))
     }
 
-    /// The first line, and the command that repeats the run.
-    pub fn in_short(&self) -> String {
-        format!("{}\nreplay  {}", self.headline(), self.replay)
-    }
-
     /// Whether the failure has followed from this violation.
     fn follows_from(&self, violation: &EarlierViolation) -> bool {
         self.origin_identity() == Some(violation.identity())

@@ -4,8 +4,9 @@
 use std::ffi::OsString;
 use std::num::NonZeroU32;
 
-use clap::Parser;
+use clap::{Parser, ValueEnum};
 use lab_record::ClockKind;
+use lab_rules::Breach;
 use libtest_mimic::{Arguments, ColorSetting, FormatSetting};
 
 /// The text of `--help`.
@@ -26,15 +27,31 @@ pub(crate) struct Args {
     pub(crate) trials: Option<NonZeroU32>,
     #[arg(long)]
     pub(crate) in_process: bool,
-    /// The battery gives this to its child processes. They then also print their results as data.
+    #[arg(long, conflicts_with_all = ["clock", "seed"])]
+    pub(crate) failed: bool,
     #[arg(long)]
-    pub(crate) as_child: bool,
+    pub(crate) fail_fast: bool,
+    #[arg(long, value_parser = violation)]
+    pub(crate) fail_on: Option<Breach>,
+    #[arg(long, value_parser = rule_id)]
+    pub(crate) rule: Option<&'static str>,
+    /// The battery gives this to its child processes. They then also print their results as data.
+    #[arg(long, value_enum)]
+    pub(crate) as_child: Option<Detail>,
     /// The battery gives this to a child process if a `Debug` has ended the first one.
     #[arg(long)]
     pub(crate) without_state: bool,
     /// Rust's own harness knows this spelling of `--nocapture`, too.
     #[arg(long)]
     no_capture: bool,
+}
+
+/// How much a child process finds out about a failure.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
+pub(crate) enum Detail {
+    Verdict,
+    Trail,
+    Picture,
 }
 
 /// Why no test is run.
@@ -89,6 +106,11 @@ impl Args {
         !self.libtest.quiet && self.libtest.format.is_none_or(|it| it == FormatSetting::Pretty)
     }
 
+    /// Whether the output is for an editor or another program.
+    pub(crate) fn is_json(&self) -> bool {
+        !self.libtest.quiet && self.libtest.format == Some(FormatSetting::Json)
+    }
+
     /// Whether to list or run a selected test: `--ignored` keeps only the ignored ones. A test is
     /// ignored if the submission lacks its lab.
     pub(crate) fn wants(&self, is_ignored: bool) -> bool {
@@ -110,6 +132,14 @@ fn with_capital_part(filter: &str) -> String {
     let (part, rest) = filter.split_at(filter.find(':').unwrap_or(filter.len()));
     let is_part = part.starts_with(|first: char| first.is_ascii_digit());
     if is_part { part.to_ascii_uppercase() + rest } else { filter.to_owned() }
+}
+
+fn violation(name: &str) -> Result<Breach, &'static str> {
+    Breach::from_name(name).ok_or("no warning has this name; copy it from a `replay` line")
+}
+
+fn rule_id(id: &str) -> Result<&'static str, &'static str> {
+    lab_rules::rule(&id.to_ascii_uppercase()).map(|rule| rule.id).ok_or("there is no such rule")
 }
 
 const THREADS: &str = "the number of threads is 1 or more";

@@ -15,23 +15,29 @@ pub(crate) fn closing_line(findings: &Findings) -> String {
     }
 }
 
-/// Prints an explanation of the numbers, once for each form of the closing line.
+/// The numbers of the closing line in `text`.
+pub(crate) fn numbers_in(text: &str) -> Option<&str> {
+    text.rsplit_once(MARK).map(|(_, numbers)| numbers)
+}
+
+/// Explains the numbers, once for each form of the closing line.
 #[derive(Default)]
 pub(crate) struct Legend {
     printed: Vec<&'static str>,
 }
 
 impl Legend {
-    /// Prints the legend for the closing line in `text`, if it is new.
-    pub(crate) fn print_for(&mut self, text: &str) {
-        let Some((_, numbers)) = text.rsplit_once(MARK) else { return };
-        let names = match numbers.split_whitespace().count() {
-            4 => "four numbers are seconds, servers, RPCs and client operations",
-            _ => "five numbers are seconds, servers, RPCs, bytes and committed commands",
+    /// The legend for the closing line in `text`. Empty unless it is new.
+    pub(crate) fn before(&mut self, text: &str) -> String {
+        let names = match numbers_in(text).map(|numbers| numbers.split_whitespace().count()) {
+            None => return String::new(),
+            Some(4) => "four numbers are seconds, servers, RPCs and client operations",
+            Some(_) => "five numbers are seconds, servers, RPCs, bytes and committed commands",
         };
-        if !self.printed.contains(&names) {
-            println!("after `Passed`, {names}");
-            self.printed.push(names);
+        if self.printed.contains(&names) {
+            return String::new();
         }
+        self.printed.push(names);
+        format!("after a pass, {names}\n")
     }
 }

@@ -3,7 +3,7 @@
 use lab_cluster::{Findings, ServerStatus};
 use lab_diagnosis::{Diagnosis, RuleId};
 use lab_picture::{Standing, micros};
-use lab_record::{ClockKind, MissedLimit, Overload};
+use lab_record::{ClockKind, LastFailures, MissedLimit, Overload};
 use lab_report::places::is_submission_file;
 use lab_report::{EarlierViolation, Fact, FactKind, RuleText, Step, Verdict};
 use lab_rules::{Breach, Severity, Violation, VoterHistory, rule, seconds};
@@ -41,6 +41,13 @@ impl Replay {
             "cargo test {release}{feature}--test battery -- --exact {} --clock {} --seed {}{fail_on}",
             test.name, self.clock, self.seed
         )
+    }
+
+    /// Records the verdict of this run for `--failed`, unless a warning could fail it.
+    pub(crate) fn remember(self, test: &Test, verdict: Verdict, last: &LastFailures) {
+        if self.fails_on.is_none() {
+            last.add(test.name, self.clock, self.seed, verdict);
+        }
     }
 }
 

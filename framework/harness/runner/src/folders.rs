@@ -1,59 +1,29 @@
-//! Locates the workspace and the build folder. It asks cargo where possible, instead of assuming a
-//! layout.
+//! Locates the lab, its sources, and the folder of the last failures.
 
 use std::env;
 use std::path::{Path, PathBuf};
-use std::process::Command;
 
-use serde::Deserialize;
+use lab_record::LastFailures;
 
-pub(crate) struct Folders {
-    /// The workspace root. Source paths in messages are relative to it.
-    pub(crate) workspace: PathBuf,
-    /// The folder with one HTML page per test, which shows the test's last failure.
-    pub(crate) pictures: PathBuf,
-}
-
-#[derive(Deserialize)]
-struct Metadata {
-    workspace_root: PathBuf,
-    target_directory: PathBuf,
-}
-
-impl Folders {
-    pub(crate) fn find() -> Self {
-        let (workspace, target) = match ask_cargo() {
-            Some(metadata) => (metadata.workspace_root, metadata.target_directory),
-            None => (own_workspace(), cache_around_binary()),
-        };
-        Self { workspace, pictures: target.join("failures") }
-    }
+pub(crate) fn last_failures() -> LastFailures {
+    let binary = env::current_exe().unwrap_or_default();
+    LastFailures::new(&binary, binary.parent().unwrap_or(Path::new("")))
 }
 
 /// The root of the lab in which cargo started this process, or else of the lab that the harness was
 /// built in. The two differ after the folder is moved or copied, because cargo does not rebuild.
 pub fn own_workspace() -> PathBuf {
-    let started_in = env::var_os("CARGO_MANIFEST_DIR").map(|it| Path::new(&it).join(".."));
-    let is_lab = |root: &PathBuf| root.join("tests/grading.toml").is_file();
-    started_in
-        .filter(is_lab)
-        .unwrap_or_else(|| Path::new(env!("CARGO_MANIFEST_DIR")).join("../../.."))
+    lab_of_cargo().unwrap_or_else(|| Path::new(env!("CARGO_MANIFEST_DIR")).join("../../.."))
 }
 
-/// Runs `cargo metadata`. Returns `None` unless `cargo test` started this process.
-fn ask_cargo() -> Option<Metadata> {
-    let mut cargo = Command::new(env::var_os("CARGO")?);
-    cargo.current_dir(env::var_os("CARGO_MANIFEST_DIR")?);
-    let output = cargo.args(["metadata", "--format-version=1", "--no-deps", "--offline"]).output();
-    serde_json::from_slice(&output.ok()?.stdout).ok()
+/// Whether the user can call `./grade.sh`. An adapter's workspace does not have it.
+pub(crate) fn has_grader() -> bool {
+    cfg!(unix) && lab_of_cargo().is_some()
 }
 
-/// The build folder that this binary is in. It is marked as a cache (<https://bford.info/cachedir>).
-/// For a binary that was copied elsewhere, this is its own folder.
-fn cache_around_binary() -> PathBuf {
-    let binary = env::current_exe().unwrap_or_default();
-    let cache = binary.ancestors().find(|folder| folder.join("CACHEDIR.TAG").is_file());
-    cache.or(binary.parent()).map(Path::to_owned).unwrap_or_default()
+fn lab_of_cargo() -> Option<PathBuf> {
+    let root = Path::new(&env::var_os("CARGO_MANIFEST_DIR")?).join("..");
+    root.join("tests/grading.toml").is_file().then_some(root)
 }
 
 /// Reads a source file, given its path from the workspace root.

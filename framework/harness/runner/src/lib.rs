@@ -21,6 +21,7 @@ mod own_panics;
 mod penalty;
 mod picture;
 mod process;
+mod progress;
 mod repetition;
 mod replay;
 mod series;

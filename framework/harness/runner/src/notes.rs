@@ -9,10 +9,13 @@ use crate::test::Battery;
 /// Turns a warning into a note. The note is the same in every run, so that a report can show it
 /// once.
 pub(crate) fn from_violation(warning: &Violation, battery: Battery<'_>) -> Note {
+    let rule = warning.proven_rule();
+    let guess = if rule.is_none() { warning.breach.rules.first().copied() } else { None };
     Note::Warning {
         violation: Some(warning.breach.name().to_owned()),
         symptom: warning.breach.symptom.to_owned(),
-        rule: warning.proven_rule().map(str::to_owned),
+        rule: rule.map(str::to_owned),
+        guess: guess.map(str::to_owned),
         test: battery.test_targeting(warning.breach).map(|test| test.name.to_owned()),
         is_hazard: warning.breach.severity == Severity::Latent,
     }

@@ -2,6 +2,7 @@
 //! recorder.
 
 use std::fs;
+use std::path::Path;
 use std::time::Duration;
 
 use lab_cluster::{Trial, cpu_time};
@@ -10,7 +11,7 @@ use lab_rules::Breach;
 use lab_trace::{Purpose, Recorder};
 use labrt_host::Clock;
 
-use crate::folders::Folders;
+use crate::folders::read_source;
 use crate::repetition;
 use crate::test_run::TestRun;
 use crate::trial::Runner;
@@ -18,9 +19,9 @@ use crate::trial::Runner;
 /// If a trace has more events, the battery looks for a shorter one with the same failure.
 const READABLE: usize = 400;
 
-/// Writes the picture, unless the run has more than `steps_max` steps. Returns its path, or the
+/// Writes the picture to `file`, unless the run has more than `steps_max` steps. Returns its path, or the
 /// reason why there is none.
-pub(crate) fn write(runner: &Runner<'_>, failed: &TestRun, steps_max: u64) -> String {
+pub(crate) fn write(runner: &Runner<'_>, failed: &TestRun, steps_max: u64, file: &Path) -> String {
     if runner.config.clock == Clock::Real {
         return "none: a run under the real clock cannot be repeated".to_owned();
     }
@@ -31,8 +32,7 @@ pub(crate) fn write(runner: &Runner<'_>, failed: &TestRun, steps_max: u64) -> St
         );
     }
     let Some(mut picture) = record(runner, failed) else {
-        let cause = repetition::likely_cause();
-        return format!("none: the same seed took other steps when the run was repeated; {cause}");
+        return repetition::no_picture();
     };
     let mut which_seed = String::new();
     let count = |picture: &Picture| picture.events.len() + picture.left_out;
@@ -52,11 +52,11 @@ pub(crate) fn write(runner: &Runner<'_>, failed: &TestRun, steps_max: u64) -> St
         which_seed = format!(", of seed {seed}, whose failure is shorter");
         picture = Picture { note, ..shorter };
     }
-    let folders = Folders::find();
-    picture.add_sources_of(&folders.workspace);
-    let file = folders.pictures.join(format!("{}.html", runner.test.name.replace("::", "-")));
-    let written = fs::create_dir_all(&folders.pictures)
-        .and_then(|()| fs::write(&file, lab_picture::page(&picture)));
+    picture.add_sources(read_source);
+    let written = file
+        .parent()
+        .map_or(Ok(()), fs::create_dir_all)
+        .and_then(|()| fs::write(file, lab_picture::page(&picture)));
     match written {
         Ok(()) => file.display().to_string() + &which_seed,
         Err(error) => format!("none: {} cannot be written: {error}", file.display()),

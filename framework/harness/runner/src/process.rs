@@ -7,11 +7,13 @@ use std::sync::OnceLock;
 use std::thread;
 use std::time::{Duration, Instant};
 
+use clap::ValueEnum;
 use lab_record::{ClockKind, RunSummary, STUCK_IN_DEBUG};
 use lab_report::{Fact, FactKind, Failure, FailureKind, Verdict, busy_loop_notice};
 use parking_lot::Mutex;
 use serde::{Deserialize, Serialize};
 
+use crate::args::Detail;
 use crate::failure::Replay;
 use crate::folders::read_source;
 use crate::test::Test;
@@ -52,19 +54,29 @@ pub(crate) fn send_to_parent(run: &TestRun, clock: ClockKind) {
     println!("{RESULT_MARK}{json}");
 }
 
-/// Runs one test in a process of this binary, and waits for it. With `is_shown`, its output is
-/// shown while it runs, and the result does not repeat it.
-pub(crate) fn run_in_child(test: &Test, replay: Replay, is_shown: bool) -> TestResult {
-    attempt(test, replay, is_shown, Settings::default())
+/// One test, to be run in a process of this binary.
+#[derive(Clone, Copy)]
+pub(crate) struct ChildRun {
+    pub(crate) test: Test,
+    pub(crate) replay: Replay,
+    pub(crate) detail: Detail,
+    /// Whether its output is shown while it runs. The result then does not repeat it.
+    pub(crate) is_shown: bool,
 }
 
-fn attempt(test: &Test, replay: Replay, is_shown: bool, settings: Settings) -> TestResult {
+/// Runs the test, and waits for it.
+pub(crate) fn run_in_child(child: ChildRun) -> TestResult {
+    attempt(child, Settings::default())
+}
+
+fn attempt(child: ChildRun, settings: Settings) -> TestResult {
+    let ChildRun { ref test, replay, is_shown, .. } = child;
     let failure = |outcome, kind, symptom: String| Failure {
         kind: Some(kind),
         replay: replay.command(test),
         ..Failure::new(test.name, outcome, symptom)
     };
-    let (Output { printed: output, result }, status) = match run(test, replay, is_shown, settings) {
+    let (Output { printed: output, result }, status) = match run(child, settings) {
         Ok(ended) => ended,
         Err(error) => {
             let symptom = format!("the test's process cannot be run: {error}");
@@ -78,7 +90,7 @@ fn attempt(test: &Test, replay: Replay, is_shown: bool, settings: Settings) -> T
     let aborted = |symptom: String| failure(Verdict::Aborted, FailureKind::ProcessEnded, symptom);
     let has_recorded_state = !settings.omits_state && replay.clock == ClockKind::Virtual;
     if has_recorded_state && status.and_then(|it| it.code()) == Some(STUCK_IN_DEBUG) {
-        return attempt(test, replay, is_shown, Settings { omits_state: true, ..settings });
+        return attempt(child, Settings { omits_state: true, ..settings });
     }
     let Some(status) = status else {
         let symptom = format!("its process did not end within {} s", PROCESS_LIMIT.as_secs());
@@ -138,7 +150,8 @@ fn is_memory_fault(status: ExitStatus) -> bool {
 }
 
 /// Starts the process, with one pipe for both of its streams.
-fn spawn(test: &Test, replay: Replay, settings: Settings) -> io::Result<(Child, PipeReader)> {
+fn spawn(child: ChildRun, settings: Settings) -> io::Result<(Child, PipeReader)> {
+    let ChildRun { test, replay, detail, .. } = child;
     // macOS sets close-on-exec on a pipe in a second step. A child that another thread spawns in
     // between would keep the pipe open, and this test would seem to last as long as that child.
     static SPAWNING: Mutex<()> = Mutex::new(());
@@ -147,7 +160,9 @@ fn spawn(test: &Test, replay: Replay, settings: Settings) -> io::Result<(Child, 
     // The `Command` owns the pipe's write ends. It is dropped after this statement, so the reader
     // sees the end of the pipe when the child exits.
     let child = Command::new(std::env::current_exe()?)
-        .args(["--in-process", "--as-child", "--exact", test.name, "--clock", replay.clock.name()])
+        .args(["--in-process", "--exact", test.name, "--clock", replay.clock.name()])
+        .args(detail.to_possible_value().map(|it| format!("--as-child={}", it.get_name())))
+        .args(replay.fails_on.map(|it| format!("--fail-on={}", it.name())))
         .args(["--seed", &replay.seed.to_string()])
         .args(["--trials", &test.trial_count().to_string()])
         .args(settings.omits_state.then_some("--without-state"))
@@ -160,19 +175,14 @@ fn spawn(test: &Test, replay: Replay, settings: Settings) -> io::Result<(Child, 
 
 /// Runs the child, and returns the output of both streams and the exit status. The status is `None`
 /// if the child was killed at the time limit.
-fn run(
-    test: &Test,
-    replay: Replay,
-    is_shown: bool,
-    settings: Settings,
-) -> io::Result<(Output, Option<ExitStatus>)> {
-    let (mut child, reader) = spawn(test, replay, settings)?;
+fn run(run: ChildRun, settings: Settings) -> io::Result<(Output, Option<ExitStatus>)> {
+    let (mut child, reader) = spawn(run, settings)?;
     let waiting = thread::current();
     let began = Instant::now();
     let printed = OnceLock::new();
     thread::scope(|scope| {
         let reading = thread::Builder::new().spawn_scoped(scope, || {
-            printed.get_or_init(|| read(reader, test.name, is_shown));
+            printed.get_or_init(|| read(reader, run.test.name, run.is_shown));
             waiting.unpark();
         });
         if let Err(refusal) = reading {

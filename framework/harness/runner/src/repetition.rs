@@ -4,8 +4,13 @@ use labrt_host::SeededInputs;
 
 use crate::folders;
 
-/// Describes the likely cause of the nondeterminism. Call it after a run in this process.
-pub(crate) fn likely_cause() -> String {
+/// Says why such a run has no picture.
+pub(crate) fn no_picture() -> String {
+    format!("none: the same seed took other steps when the run was repeated; {}", likely_cause())
+}
+
+/// Describes the likely cause of the nondeterminism. It knows more after a run in this process.
+fn likely_cause() -> String {
     let SeededInputs { clocks, hash_maps } = SeededInputs::in_last_run();
     if let Some(found) = lab_bans::unseeded_input(&folders::own_workspace(), clocks, hash_maps) {
         return format!("the likely cause: {found}");

@@ -1,95 +1,111 @@
-//! Gives the selected tests to `libtest-mimic`, which lists, runs and prints them like Rust's own test
-//! harness. So editors and nextest can read the results.
+//! Gives the selected tests to `libtest-mimic`, which runs and counts them like Rust's own test harness.
+//! It also writes the JSON that editors read.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use lab_cluster::Submission;
-use lab_report::Note;
-use libtest_mimic::{Arguments, ColorSetting, Failed, Trial};
+use lab_record::LastFailures;
+use libtest_mimic::{Arguments, ColorSetting, Completion, Failed, Trial};
 use parking_lot::Mutex;
 
-use crate::args::Args;
-use crate::closing_line::Legend;
+use crate::args::{Args, Detail};
 use crate::failure::Replay;
-use crate::process::{TestResult, run_in_child};
-use crate::summary::{missing_code, summary};
+use crate::process::{ChildRun, TestResult, run_in_child};
+use crate::progress::Progress;
+use crate::summary::Summary;
 use crate::test::{Battery, Test};
+
+const NULL_DEVICE: &str = if cfg!(windows) { "NUL" } else { "/dev/null" };
 
 /// Runs each selected test in a process of its own, and returns whether all passed.
 pub(crate) fn run_all(
     battery: Battery<'_>,
     args: &Args,
     submission: Submission,
-    replay: Replay,
+    selected: &[(Test, Replay)],
+    last: &LastFailures,
 ) -> bool {
-    let (selected, others): (Vec<&Test>, Vec<&Test>) =
-        battery.tests.iter().partition(|test| args.selects(test.name));
-    // `libtest-mimic` knows only one filter. So it gets the names of the tests to leave out.
-    let skip = others.iter().map(|test| test.name.to_owned()).collect();
-    let libtest = Arguments { filter: None, exact: true, skip, ..args.libtest.clone() };
-
-    // One bug often fails many tests. The summary then prints its whole text only once, at the end.
-    let has_summary = args.is_pretty() && selected.len() > 1;
-    let results: Arc<Mutex<BTreeMap<&str, TestResult>>> = Arc::default();
-    let trial = |&test: &Test| {
-        let results = results.clone();
-        let is_shown = libtest.nocapture;
-        Trial::test(test.name, move || {
-            let result = run_in_child(&test, replay, is_shown);
-            results.lock().insert(test.name, result.clone());
-            match result.summary.failure {
-                None => Ok(()),
-                Some(failure) if has_summary && failure.is_unwritten() => {
-                    Err(Failed::without_message())
-                }
-                Some(failure) if has_summary => Err(Failed::from(failure.in_short())),
-                Some(_) => Err(Failed::from(result.printed.trim_end())),
-            }
-        })
-        .with_ignored_flag(test.is_ignored_for(submission))
+    match args.libtest.color {
+        Some(ColorSetting::Always) => colored::control::set_override(true),
+        Some(ColorSetting::Never) => colored::control::set_override(false),
+        Some(ColorSetting::Auto) | None => {}
+    }
+    let names: Vec<&str> = selected.iter().map(|(test, _)| test.name).collect();
+    let shared = Arc::new(Shared {
+        progress: (!args.is_json()).then(|| Progress::start(args, &names)),
+        last: last.clone(),
+        fails_fast: args.fail_fast,
+        results: Mutex::default(),
+    });
+    let is_shown = args.libtest.nocapture;
+    // One bug often fails many tests, and the summary explains only one of them.
+    let detail = if args.is_json() || is_shown { Detail::Picture } else { Detail::Verdict };
+    let trial = |&(test, replay): &(Test, Replay)| {
+        let own = shared.clone();
+        let run = ChildRun { test, replay, detail, is_shown };
+        let trial = Trial::ignorable_test(test.name, move || own.run(run))
+            .with_ignored_flag(test.is_ignored_for(submission));
+        if args.libtest.is_ignored(&trial) {
+            shared.progress.iter().for_each(|progress| progress.add_ignored(test.name));
+        }
+        trial
     };
-    let conclusion = libtest_mimic::run(&libtest, battery.tests.iter().map(trial).collect());
+    let mut trials: Vec<Trial> = selected.iter().map(trial).collect();
 
-    if args.is_pretty() && !libtest.list {
-        match libtest.color {
-            Some(ColorSetting::Always) => colored::control::set_override(true),
-            Some(ColorSetting::Never) => colored::control::set_override(false),
-            Some(ColorSetting::Auto) | None => {}
-        }
-        let results = results.lock();
-        let results: Vec<_> =
-            selected.iter().filter_map(|test| Some((*test, results.get(test.name)?))).collect();
-        print_passes(&results, &libtest);
-        if has_summary {
-            print!("{}", summary(&results, battery));
-        }
-        print!("{}", missing_code(&results));
+    // `libtest-mimic` knows only one filter. So it gets the names of the tests to leave out.
+    let others = battery.tests.iter().map(|test| test.name).filter(|name| !names.contains(name));
+    let skip: Vec<String> = others.map(str::to_owned).collect();
+    trials.extend(skip.iter().map(|name| Trial::test(name, || Ok(()))));
+    let mut libtest = Arguments { filter: None, exact: true, skip, ..args.libtest.clone() };
+    if shared.progress.is_some() {
+        // Its own text would list each failed test three times.
+        libtest.logfile.get_or_insert_with(|| NULL_DEVICE.to_owned());
+    }
+    let conclusion = libtest_mimic::run(&libtest, trials);
+
+    if let Some(progress) = &shared.progress {
+        progress.add_counts(&conclusion);
+        let mut results = shared.results.lock();
+        let results = names.iter().filter_map(|name| results.remove(name)).collect();
+        Summary { battery, args, progress, results }.print();
     }
     !conclusion.has_failed()
 }
 
-/// Prints the statistics of each test that passed, and then each distinct warning once.
-fn print_passes(results: &[(&Test, &TestResult)], libtest: &Arguments) {
-    let width = results.iter().map(|(test, _)| test.name.len()).max().unwrap_or_default();
-    let mut warned: Vec<&Note> = Vec::new();
-    let mut legend = Legend::default();
-    for (Test { name, .. }, TestResult { summary, closing_line, printed }) in results {
-        if summary.failure.is_some() {
-            continue;
+/// The state that the threads of `libtest-mimic` share.
+struct Shared {
+    /// `None` if the output is JSON.
+    progress: Option<Arc<Progress>>,
+    last: LastFailures,
+    fails_fast: bool,
+    results: Mutex<BTreeMap<&'static str, (ChildRun, TestResult)>>,
+}
+
+impl Shared {
+    fn run(&self, run: ChildRun) -> Result<Completion, Failed> {
+        if self.fails_fast && self.has_failure() {
+            return Ok(Completion::ignored());
         }
-        legend.print_for(closing_line);
-        if libtest.show_output {
-            println!("---- {name} ----\n{printed}");
-        } else if !libtest.nocapture {
-            println!("{name:width$}{closing_line}");
-            for note in &summary.notes {
-                let matters = matches!(note, Note::Warning { .. } | Note::ChecksOff { .. });
-                if matters && !warned.contains(&note) {
-                    warned.push(note);
-                }
+        let name = run.test.name;
+        let result = match &self.progress {
+            Some(progress) => {
+                let result = progress.during(name.to_owned(), || run_in_child(run));
+                progress.add_verdict(name, &result);
+                result
             }
-        }
+            None => run_in_child(run),
+        };
+        run.replay.remember(&run.test, result.summary.outcome, &self.last);
+        let completion = match result.summary.failure {
+            None => Ok(Completion::Completed),
+            Some(_) => Err(Failed::from(result.printed.trim_end())),
+        };
+        self.results.lock().insert(name, (run, result));
+        completion
     }
-    warned.iter().for_each(|warning| println!("{warning}"));
+
+    fn has_failure(&self) -> bool {
+        self.results.lock().values().any(|(_, result)| result.summary.failure.is_some())
+    }
 }

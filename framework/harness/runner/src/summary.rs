@@ -1,59 +1,135 @@
-//! The end of the output of `cargo test`: the causes of the failures, and what each costs.
+//! The end of the output of `cargo test`: the warnings, and the causes of the failures. The tests have
+//! ended with their verdicts, so this repeats the runs that it shows.
 
-use colored::Colorize;
-use lab_report::{Cause, Consequence, DEFAULT_MINOR_CAP, Failure, causes, counted, shared_caps};
+use std::collections::BTreeSet;
 
-use crate::process::TestResult;
-use crate::test::{Battery, Test};
+use lab_record::ClockKind;
+use lab_report::{
+    Cause, CauseSummary, DEFAULT_MINOR_CAP, Failure, Note, after_one_seed, causes, counted,
+    distinct_warnings, list_causes, missing_code, shared_caps,
+};
+use lab_rules::Breach;
 
-/// Formats each cause except missing code: the tests and points that it costs, and the output of
-/// one example.
-pub(crate) fn summary(results: &[(&Test, &TestResult)], battery: Battery<'_>) -> String {
-    let (failures, printed): (Vec<&Failure>, Vec<&str>) = results
-        .iter()
-        .filter_map(|(_, it)| Some((it.summary.failure.as_ref()?, it.printed.trim_end())))
-        .filter(|(failure, _)| !failure.is_unwritten())
-        .unzip();
-    let causes = causes(&failures, |_| ());
+use crate::args::{Args, Detail};
+use crate::failure::Replay;
+use crate::folders::has_grader;
+use crate::process::{ChildRun, TestResult, run_in_child};
+use crate::progress::{Progress, out};
+use crate::repetition;
+use crate::test::Battery;
 
-    let mut text = String::new();
-    for (number, Cause { title, members, example, consequences }) in (1..).zip(&causes) {
-        let heading = format!("cause {number} of {}: {title}", causes.len());
-        let members: Vec<_> = members.iter().map(|place| failures[*place]).collect();
-        let costs = format!("costs   {}\n", penalty(&members, battery));
-        let also = |it: &Consequence| {
-            format!(
-                "also    {} ({}); it may follow from this cause\n",
-                it.title, failures[it.example].test
-            )
+pub(crate) struct Summary<'a> {
+    pub(crate) battery: Battery<'a>,
+    pub(crate) args: &'a Args,
+    pub(crate) progress: &'a Progress,
+    /// The tests that have run, in the order of the battery.
+    pub(crate) results: Vec<(ChildRun, TestResult)>,
+}
+
+impl Summary<'_> {
+    pub(crate) fn print(&self) {
+        let failures: Vec<&Failure> =
+            self.results.iter().filter_map(|(_, it)| it.summary.failure.as_ref()).collect();
+        self.print_passes(&failures);
+        if failures.is_empty() {
+            return out(self.next_step());
+        }
+        if let [(run, result)] = &self.results[..] {
+            out(self.explain(*run, result));
+            return out(failures[0].next_step().map_or(String::new(), |step| step + "\n"));
+        }
+        out(missing_code(&failures));
+        self.print_causes();
+    }
+
+    /// Prints each distinct warning once, and the output of the passed tests if the user wants it.
+    fn print_passes(&self, failures: &[&Failure]) {
+        let mut passes =
+            Vec::from_iter(self.results.iter().filter(|it| it.1.summary.failure.is_none()));
+        if self.args.libtest.show_output {
+            for (run, result) in &passes {
+                out(format!("---- {} ----\n{}\n", run.test.name, result.printed));
+            }
+        }
+        // The shortest run explains a warning best.
+        passes.sort_by_key(|(_, result)| result.summary.figures.rpc_count);
+        let notes = passes
+            .iter()
+            .flat_map(|(run, result)| result.summary.notes.iter().map(|note| (*run, note.clone())));
+        let checks_off = notes.clone().map(|(_, note)| note);
+        let checks_off = checks_off.filter(|note| matches!(note, Note::ChecksOff { .. }));
+        for note in BTreeSet::from_iter(checks_off) {
+            out(format!("{note}\n"));
+        }
+        for (run, note) in distinct_warnings(notes, failures) {
+            let failure = self.fail_for(run, &note);
+            out(note.warning_lines(failure.as_ref(), &run.replay.command(&run.test)) + "\n");
+        }
+    }
+
+    /// Repeats a run that has passed, and lets it fail for this warning.
+    fn fail_for(&self, run: ChildRun, warning: &Note) -> Option<Failure> {
+        let fails_on = Some(Breach::from_name(warning.violation()?)?);
+        if run.replay.clock == ClockKind::Real {
+            return None;
+        }
+        let replay = Replay { fails_on, ..run.replay };
+        self.repeat(ChildRun { replay, detail: Detail::Trail, is_shown: false, ..run })
+            .summary
+            .failure
+    }
+
+    fn print_causes(&self) {
+        let (results, failures): (Vec<_>, Vec<&Failure>) = (self.results.iter())
+            .filter_map(|it| Some((it, it.1.summary.failure.as_ref()?)))
+            .filter(|(_, failure)| !failure.is_unwritten())
+            .unzip();
+        let causes = causes(&failures, |place| results[place].0.replay.clock);
+        let Some(first) = causes.first() else { return };
+        let (run, result) = results[first.example];
+        let summary = |cause: &Cause| {
+            let members = Vec::from_iter(cause.members.iter().map(|place| failures[*place]));
+            CauseSummary { points: penalty(&members, self.battery), ..cause.summary(&failures) }
         };
-        let also: String = consequences.iter().map(also).collect();
-        text += &format!("\n{}\n{costs}{also}\n{}\n", heading.red().bold(), printed[*example]);
+        out(list_causes(&Vec::from_iter(causes.iter().map(summary)), &self.explain(*run, result)));
     }
-    text
+
+    /// The whole output of a failed test, with its trail and its picture.
+    fn explain(&self, run: ChildRun, first: &TestResult) -> String {
+        let mut shown = first.clone();
+        if first.summary.failure.as_ref().is_some_and(|failure| failure.is_brief) {
+            let again = self.repeat(ChildRun { detail: Detail::Picture, ..run });
+            if again.summary.event_hash == first.summary.event_hash {
+                shown = again;
+            } else if again.summary.event_hash.is_some() {
+                shown.printed += &format!("picture {}", repetition::no_picture());
+            } else {
+                shown.printed += "picture none: the process ended while it was made";
+            }
+        }
+        let mut text = shown.printed.trim_end().to_owned() + "\n";
+        if has_grader() {
+            text.extend(shown.summary.failure.as_ref().map(Failure::rule_line));
+        }
+        text
+    }
+
+    fn repeat(&self, run: ChildRun) -> TestResult {
+        self.progress.during(format!("explaining {}", run.test.name), || run_in_child(run))
+    }
+
+    /// The advice after a pass.
+    fn next_step(&self) -> String {
+        let mut parts = Vec::from_iter(self.results.iter().map(|(run, _)| run.test.part));
+        parts.dedup();
+        if parts.is_empty() || !has_grader() { String::new() } else { after_one_seed(&parts) }
+    }
 }
 
-/// Formats the last lines if tests have reached code that is not written yet. They name the first
-/// such place.
-pub(crate) fn missing_code(results: &[(&Test, &TestResult)]) -> String {
-    let failures = results.iter().filter_map(|(_, it)| it.summary.failure.as_ref());
-    let unwritten: Vec<_> = failures.filter(|it| it.is_unwritten()).collect();
-    let mut text = String::new();
-    // A single test has already printed its whole failure, so it needs no count.
-    if !unwritten.is_empty() && results.len() > 1 {
-        let count = counted(unwritten.len(), "test reaches", "tests reach");
-        text += &format!("missing {count} code that is not written yet\n");
-    }
-    text + &unwritten
-        .iter()
-        .find_map(|failure| failure.next_step())
-        .map_or(String::new(), |step| step + "\n")
-}
-
-fn penalty(failures: &[&Failure], battery: Battery<'_>) -> String {
-    let tests = failures.iter().map(|it| &*it.test).collect::<Vec<_>>().join(", ");
+/// The points that these failures can cost. `None` if their tests have no points.
+fn penalty(failures: &[&Failure], battery: Battery<'_>) -> Option<String> {
     if failures.iter().all(|it| (battery.points)(&it.test).is_none()) {
-        return tests;
+        return None;
     }
     // A student's own scenario has no points.
     let sum = |is_minor: bool| -> f64 {
@@ -64,7 +140,7 @@ fn penalty(failures: &[&Failure], battery: Battery<'_>) -> String {
     let cap = shared_caps(&minor).len() as f64 * f64::from(DEFAULT_MINOR_CAP);
     let why = if cap < sum(true) { " with the default cap" } else { "" };
     let points = counted(sum(false) + sum(true).min(cap), "point", "points");
-    format!("up to {points}{why}, in {tests}")
+    Some(format!("up to {points}{why}"))
 }
 
 #[cfg(test)]
@@ -73,7 +149,7 @@ mod tests {
 
     use super::*;
 
-    fn penalty_of(tests: &[&str]) -> String {
+    fn penalty_of(tests: &[&str]) -> Option<String> {
         let failures: Vec<_> =
             tests.iter().map(|it| Failure::new(*it, Verdict::Fail, "")).collect();
         let points = |test: &str| test.starts_with("2A").then_some(5.0);
@@ -82,7 +158,7 @@ mod tests {
 
     #[test]
     fn a_test_without_points_does_not_hide_those_of_the_others() {
-        assert_eq!(penalty_of(&["2A::a", "my::b"]), "up to 5 points, in 2A::a, my::b");
-        assert_eq!(penalty_of(&["my::b"]), "my::b");
+        assert_eq!(penalty_of(&["2A::a", "my::b"]).as_deref(), Some("up to 5 points"));
+        assert_eq!(penalty_of(&["my::b"]), None);
     }
 }

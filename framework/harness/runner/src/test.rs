@@ -176,6 +176,10 @@ impl Test {
         TestPurpose { title: self.title, rules: self.rules, is_targeted }
     }
 
+    pub(crate) fn targets(&self, rule: &str) -> bool {
+        self.approach == Approach::Targeted && self.rules.contains(&rule)
+    }
+
     pub(crate) fn is_random(&self) -> bool {
         matches!(self.approach, Approach::Random { .. })
     }
