@@ -106,7 +106,7 @@ fn cause_blocks(cause: &Cause<'_>) -> Vec<Block> {
         cause.costs.iter().any(|it| it.test.is_hidden && it.first.test == cause.example.test);
     let mut blocks = vec![
         Block::Paragraph(format!(
-            "Its failures cost {}. This is the clearest one:",
+            "Its failures cost {}. This is the simplest one:",
             penalty(&cause.costs)
         )),
         Block::Code(failure_text(cause.example, is_hidden)),

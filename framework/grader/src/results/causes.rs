@@ -13,8 +13,9 @@ use crate::support::text::number;
 /// The failures that `lab_report::causes` attributes to one bug, and the points that they cost.
 pub(crate) struct Cause<'a> {
     title: String,
-    /// The clearest failure. One that can have a picture is preferred.
+    /// The simplest failure. One that can have a picture is preferred.
     pub(crate) example: &'a RunReport,
+    is_safety: bool,
     /// The tests that failed for this cause. Any of them may hide a second bug.
     pub(crate) costs: Vec<Cost<'a>>,
     /// The other symptoms of this cause, each with its title and its clearest failure.
@@ -80,7 +81,7 @@ impl Report {
         };
         let mut causes = Vec::new();
         for cause in lab_report::causes(&failures, rank) {
-            let lab_report::Cause { title, members, example, consequences } = cause;
+            let lab_report::Cause { title, members, example, is_safety, consequences } = cause;
             let consequences =
                 consequences.into_iter().map(|it| (it.title, runs[it.example].first));
             let by_test =
@@ -93,13 +94,14 @@ impl Report {
             causes.push(Cause {
                 title,
                 example: runs[example].first,
+                is_safety,
                 costs: by_test.map(cost).collect(),
                 consequences: consequences.collect(),
             });
         }
         // The sorts are stable, so the second one decides first, and the points break its ties.
         causes.sort_by(|one, other| other.points().total_cmp(&one.points()));
-        causes.sort_by_key(|it| (it.example.minor().is_some(), !it.example.failure().is_safety));
+        causes.sort_by_key(|it| (it.example.minor().is_some(), !it.is_safety));
         causes
     }
 

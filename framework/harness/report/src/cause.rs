@@ -7,7 +7,7 @@ use std::cmp::Reverse;
 use std::collections::BTreeSet;
 
 use crate::failure::{EarlierViolation, Failure};
-use crate::group::{Group, groups};
+use crate::group::{Group, groups, lab_of};
 use crate::kind::Identity;
 
 /// The failures that one bug can explain.
@@ -19,6 +19,8 @@ pub struct Cause {
     pub members: Vec<usize>,
     /// The index of the failure to show as an example.
     pub example: usize,
+    /// Whether its clearest failure violates safety.
+    pub is_safety: bool,
     /// Its other symptoms.
     pub consequences: Vec<Consequence>,
 }
@@ -35,11 +37,11 @@ pub struct Consequence {
 /// Returns the causes of these failures, sorted: harm first, then earlier labs first, then safety
 /// before liveness, and then the clearest first.
 ///
-/// The example of a cause is preferably a failure that shows harm, violates safety and proves its
-/// rule. Ties go to the lowest `rank`, then to the most common guess, and then to the simplest
-/// failure.
+/// The example of a cause is its simplest failure: the one with the shortest run. Before that, it
+/// prefers a failure that shows harm, one that proves its rule, and the lowest `rank`. Among runs of
+/// about the same length, the clearest failure wins.
 pub fn causes<R: Ord>(failures: &[&Failure], rank: impl Fn(usize) -> R) -> Vec<Cause> {
-    let mut groups = groups(failures, rank);
+    let mut groups = groups(failures, &rank);
     groups.sort_by_key(|group| {
         (
             group.is_minor(),
@@ -57,19 +59,39 @@ pub fn causes<R: Ord>(failures: &[&Failure], rank: impl Fn(usize) -> R) -> Vec<C
             None => found.push((group, Vec::new())),
         }
     }
-    found.iter().map(|(first, below)| Cause::new(first, below)).collect()
+    found.iter().map(|(first, below)| Cause::new(first, below, failures, &rank)).collect()
 }
 
 impl Cause {
-    fn new(first: &Group<'_>, below: &[&Group<'_>]) -> Self {
-        let mut members = first.places.clone();
+    fn new<R: Ord>(
+        first: &Group<'_>,
+        below: &[&Group<'_>],
+        failures: &[&Failure],
+        rank: impl Fn(usize) -> R,
+    ) -> Self {
+        let groups = || std::iter::once(first).chain(below.iter().copied());
+        let mut members: Vec<usize> = groups().flat_map(|group| group.places.clone()).collect();
+        let order = |place: &usize| {
+            let failure = failures[*place];
+            let has_evidence =
+                failure.is_brief || !failure.trail.is_empty() || !failure.code.is_empty();
+            (
+                failure.minor.is_some(),
+                failure.broken.is_none(),
+                rank(*place),
+                lab_of(failure),
+                !has_evidence,
+                failure.step_count.checked_ilog2().unwrap_or(u32::MAX),
+            )
+        };
+        let example = members.iter().copied().min_by_key(order).unwrap_or(first.example);
+
+        // A violation that came before the example's failure cannot be its consequence.
+        let earlier = failures[example].earlier.iter().map(EarlierViolation::identity);
+        let shown: BTreeSet<_> = earlier.chain([failures[example].identity()]).collect();
         let mut consequences = Vec::new();
         let mut listed = BTreeSet::new();
-        // A violation that came before the example's failure cannot be its consequence.
-        let earlier = first.clearest.earlier.iter().map(EarlierViolation::identity);
-        let shown: BTreeSet<_> = earlier.chain([first.clearest.identity()]).collect();
-        for group in below {
-            members.extend(&group.places);
+        for group in groups().filter(|group| !group.places.contains(&example)) {
             let (identity, rule) = first_violation(group.clearest);
             if !shown.contains(&identity) && listed.insert((identity, rule)) {
                 consequences
@@ -77,7 +99,8 @@ impl Cause {
             }
         }
         members.sort_unstable();
-        Self { title: title(first.clearest), members, example: first.example, consequences }
+        let is_safety = first.clearest.is_safety;
+        Self { title: title(failures[example]), members, example, is_safety, consequences }
     }
 }
 

@@ -17,7 +17,7 @@ enum Key<'a> {
 }
 
 pub(crate) struct Group<'a> {
-    /// The indexes of its failures in the input list.
+    /// The indexes of its failures in the input list, the clearest first.
     pub(crate) places: Vec<usize>,
     members: Vec<&'a Failure>,
     pub(crate) clearest: &'a Failure,
@@ -74,13 +74,13 @@ fn line_count(failure: &Failure) -> usize {
 }
 
 /// The number of the failure's lab, which is the first digit of the test's name.
-fn lab_of(failure: &Failure) -> u32 {
+pub(crate) fn lab_of(failure: &Failure) -> u32 {
     failure.test.chars().next().and_then(|first| first.to_digit(10)).unwrap_or(u32::MAX)
 }
 
 impl<'a> Group<'a> {
     fn new<R: Ord>(
-        places: Vec<usize>,
+        mut places: Vec<usize>,
         failures: &[&'a Failure],
         rank: impl Fn(usize) -> R,
     ) -> Option<Self> {
@@ -106,7 +106,8 @@ impl<'a> Group<'a> {
                 line_count(failure),
             )
         };
-        let example = places.iter().copied().min_by_key(order)?;
+        places.sort_by_key(order);
+        let example = *places.first()?;
         Some(Self { places, members, clearest: failures[example], example })
     }
 

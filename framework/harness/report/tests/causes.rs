@@ -100,6 +100,22 @@ fn the_example_has_a_trail_if_any_failure_of_its_cause_has() {
 }
 
 #[test]
+fn the_example_is_the_shortest_run_unless_only_a_longer_one_proves_a_rule() {
+    let short = Failure { step_count: 900, ..failure_in("3A::short", None, &["K7"]) };
+    for (broken, title) in [(None, "3A::short"), (Some("K7"), "rule K7: 3A::long")] {
+        let long = Failure {
+            step_count: 90_000,
+            is_safety: true,
+            ..failure_in("3A::long", broken, &["K7"])
+        };
+        let found = causes(&[&long, &short], |_| ());
+        let found: Vec<_> =
+            found.iter().map(|it| (&*it.title, it.is_safety, it.consequences.len())).collect();
+        assert_eq!(found, [(title, true, 1)]);
+    }
+}
+
+#[test]
 fn two_proven_rules_are_two_causes_even_if_each_suspects_the_other() {
     let all = [
         failure_in("2B::a", Some("E5"), &["E5", "E7"]),
