@@ -5,6 +5,7 @@ use std::path::{Path, PathBuf};
 use colored::control::SHOULD_COLORIZE;
 use lab_picture::{Picture, View};
 use lab_record::ClockKind;
+use lab_report::after_one_seed;
 
 use crate::build;
 use crate::build::arguments::Optimisation;
@@ -12,11 +13,12 @@ use crate::build::base::Base;
 use crate::build::submission::BuildTask;
 use crate::build::workspace::NotBuilt;
 use crate::commands::cli::ReplayArgs;
+use crate::commands::follow_up::{FollowUp, warnings};
 use crate::error::{GradeError, Indented};
 use crate::exit_code;
-use crate::lab::points::Grading;
+use crate::lab::points::{Grading, part_of};
 use crate::reports::files;
-use crate::reports::terminal::paint;
+use crate::reports::terminal::{paint, picture_line};
 use crate::results::{self, Entry, Head, Report};
 use crate::run::plan::{Run, hash_text};
 use crate::run::report::RunReport;
@@ -93,7 +95,7 @@ pub(crate) fn replay(args: &ReplayArgs) -> Result<u8, GradeError> {
     let expected = match (&args.results, results) {
         (Some(named), _) => Expected::in_log(named, &run)?,
         // The log may lack the run: a student may have found a seed that the grading did not use.
-        (None, Some(own)) if args.expect.is_none() => {
+        (None, Some(own)) if args.expect.is_none() && args.fail_on.is_none() => {
             Expected::in_log(own, &run).unwrap_or(from_flag)
         }
         _ => from_flag,
@@ -114,12 +116,14 @@ pub(crate) fn replay(args: &ReplayArgs) -> Result<u8, GradeError> {
             (runner, battery, None)
         }
     };
+    runner.fails_on.clone_from(&args.fail_on);
     let head = Head::from_battery(&battery, args.clock, args.battery.framework_hash())?;
     let Some(mut finished) = repeat(&mut runner, &battery, &run, &expected) else {
         return Ok(exit_code::INTERRUPTED);
     };
     let quoted = sources.clone().or_else(|| args.battery.sources(tests));
-    let read = |file: &str| quoted.as_ref()?.files.get(file).cloned();
+    let follow_up = FollowUp::new(&runner, &battery, &args.battery.place.workspace, quoted);
+    let read = |file: &str| follow_up.read(file);
     finished.report.quote(read);
     let (mut description, code) = describe(&finished.report, &expected, &head.version());
     let is_of_working_tree = sources.is_none() && args.battery.battery.is_none();
@@ -132,6 +136,7 @@ pub(crate) fn replay(args: &ReplayArgs) -> Result<u8, GradeError> {
     let folder = results::latest(&args.battery.place.workspace, "replay");
     results::write(&folder, head, std::slice::from_ref(&finished.report));
     let is_shown = finished.report.verdict != Verdict::Pass || args.all || args.picture.is_some();
+    let is_own_failure = sources.is_none() && code == exit_code::FAILED;
     let mut text = String::new();
     if is_shown || args.trace.is_some() {
         match runner.picture(&battery, &finished.report) {
@@ -143,11 +148,23 @@ pub(crate) fn replay(args: &ReplayArgs) -> Result<u8, GradeError> {
                 if let Some(file) = &args.trace {
                     text.push_str(&write_trace(&picture, file)?);
                 }
+                if is_own_failure && args.picture.is_none() {
+                    description +=
+                        &picture_line(Some(&follow_up.write_picture(&run.test, picture)));
+                }
             }
             Err(why) => text = format!("trace   none: {why}\n"),
         }
     }
     text.push_str(&description);
+    if code == exit_code::FAILED {
+        text.push_str(&finished.report.failure().rule_line());
+    } else if code == exit_code::ALL_PASSED && sources.is_none() {
+        for (run, note) in warnings(std::iter::once(&finished.report)) {
+            text.push_str(&follow_up.warning(run, &note));
+        }
+        text.push_str(&after_one_seed(&[part_of(&run.test)]));
+    }
     print::out(text);
     Ok(code)
 }

@@ -6,8 +6,10 @@ use std::io::IsTerminal;
 use std::time::{Duration, Instant};
 
 use indicatif::{ProgressBar, ProgressStyle};
+use lab_record::ClockKind;
+use parking_lot::Mutex;
 
-use super::thousands;
+use super::{counted, thousands};
 use crate::run::report::RunReport;
 use crate::run::verdict::Verdict;
 use crate::support::print::remark;
@@ -83,6 +85,15 @@ impl Progress {
         }
     }
 
+    /// Prints the line for a test that has passed all its `count` runs under `clock`.
+    pub(crate) fn add_pass(&self, test: &str, clock: ClockKind, count: usize) {
+        self.line(&format!("{test} passed  ({clock} clock, {})", counted(count, "run")));
+    }
+
+    pub(crate) fn running(&self) -> Running {
+        Running { bar: self.bar.clone(), tests: Mutex::default() }
+    }
+
     fn describe(&self) -> String {
         let seconds = self.began.elapsed().as_secs_f64();
         let rate = self.finished as f64 / seconds.max(1e-3);
@@ -130,6 +141,31 @@ impl Progress {
     }
 }
 
+/// Shows below the bar which tests the workers are running.
+pub(crate) struct Running {
+    bar: Option<ProgressBar>,
+    /// One name for each run, the oldest first.
+    tests: Mutex<Vec<String>>,
+}
+
+impl Running {
+    pub(crate) fn during<T>(&self, test: &str, run: impl FnOnce() -> T) -> T {
+        self.change(|tests| tests.push(test.to_owned()));
+        let result = run();
+        self.change(|tests| drop(tests.extract_if(.., |other| other == test).next()));
+        result
+    }
+
+    fn change(&self, change: impl FnOnce(&mut Vec<String>)) {
+        let Some(bar) = &self.bar else { return };
+        let mut tests = self.tests.lock();
+        change(&mut tests);
+        let mut names: Vec<&str> = tests.iter().map(String::as_str).collect();
+        names.dedup();
+        bar.set_prefix(names.join(", "));
+    }
+}
+
 /// For example `, about 40 minutes until the tests begin`. Empty if no time is left.
 pub(crate) fn until(what: &str, left: Duration) -> String {
     match left.as_secs() {
@@ -141,8 +177,10 @@ pub(crate) fn until(what: &str, left: Duration) -> String {
 
 fn bar(planned: Option<u64>) -> ProgressBar {
     let (bar, template) = match planned {
-        Some(planned) => (ProgressBar::new(planned), "{bar:30} {pos}/{len} runs, {msg}"),
-        None => (ProgressBar::no_length(), "{spinner} {pos} runs, {msg}"),
+        Some(planned) => {
+            (ProgressBar::new(planned), "{bar:30} {pos}/{len} runs, {msg}\nnow: {prefix:72!}")
+        }
+        None => (ProgressBar::no_length(), "{spinner} {pos} runs, {msg}\nnow: {prefix:72!}"),
     };
     // If the style has an error, the bar has its plain style.
     if let Ok(style) = ProgressStyle::with_template(template) {

@@ -3,64 +3,86 @@
 use std::fmt::Write;
 
 use colored::Colorize;
-use lab_report::Note;
+use lab_report::{CauseSummary, Note, list_causes};
 
-use super::{counted, number, penalty, tally};
+use super::{counted, number, tally};
 use crate::results::{Cause, Cost, PartReport, Passes, Report, Score, TestReport};
-use crate::run::report::{PictureLink, wall_s};
+use crate::run::report::{PictureLink, RunReport, wall_s};
 use crate::run::verdict::Verdict;
 use crate::support::print;
 
-pub(crate) fn text(report: &Report) -> String {
+/// The parts of a working tree's text that its report does not have.
+#[derive(Default)]
+pub(crate) struct Ending {
+    /// Whether the runs are those of a whole grading. Otherwise their points would mislead.
+    pub(crate) has_points: bool,
+    pub(crate) warnings: String,
+    /// The example of the first cause, with its trail and its picture.
+    pub(crate) example: Option<RunReport>,
+}
+
+/// The tables come first, so that the screen ends with what to fix.
+pub(crate) fn text(report: &Report, ending: &Ending) -> String {
     let mut text = String::new();
-    let causes = report.causes();
-    for (number, cause) in (1..).zip(&causes) {
-        let heading = format!("cause {number} of {}: {}", causes.len(), cause.title());
-        let _ = writeln!(text, "{}\n{}", heading.red().bold(), cause_text(cause));
+    for part in report.parts.iter().filter(|_| ending.has_points) {
+        let _ = writeln!(text, "{}", format!("{}  {}", part.part, part.title).bold());
+        let _ = writeln!(text, "{}", table(part));
     }
     let undecided = report.tests().filter_map(TestReport::first_not_passed);
     for run in undecided.filter(|run| !run.verdict.counts()) {
         let _ = writeln!(text, "{}\n", paint(run.verdict, run.text.trim_end()));
     }
-    for part in &report.parts {
-        let _ = writeln!(text, "{}", format!("{}  {}", part.part, part.title).bold());
-        let _ = writeln!(text, "{}", table(part));
-    }
-    notes(report, &mut text);
-    if let Some(next) = report.runs().find_map(|run| run.failure().next_step()) {
-        let _ = writeln!(text, "{next}");
-    }
+    notes(report, ending.has_points, &mut text);
+    text.push_str(&ending.warnings);
     if !report.framework_hash.is_empty() {
         let _ = writeln!(text, "version framework {}", report.framework());
     }
-    let _ = writeln!(text, "{}", total(report).bold());
+    text.push_str(&missing_code(report));
+    let causes = causes(report);
+    if let Some(first) = causes.first() {
+        let summaries = Vec::from_iter(causes.iter().map(|it| summary(it, ending.has_points)));
+        let example = failure_text(ending.example.as_ref().unwrap_or(first.example));
+        let _ = writeln!(text, "\n{}", list_causes(&summaries, &example));
+    }
+    let _ = writeln!(text, "{}", total(report, ending.has_points).bold());
     text
 }
 
-/// The tests and points that a cause costs, and its clearest failure.
-fn cause_text(cause: &Cause<'_>) -> String {
-    let mut text = format!("costs   {}\n{}", penalty(&cause.costs), costs_text(&cause.costs));
-    for consequence in cause.consequences() {
-        let _ = writeln!(text, "also    {consequence}; it may follow from this cause");
-    }
-    let example = cause.example;
-    let _ = writeln!(text, "\n{}", paint(example.verdict, example.text.trim_end()));
-    let _ = match &example.picture {
-        Some(PictureLink::Page { path, .. }) => writeln!(text, "picture {path}"),
-        Some(PictureLink::Missing(why)) => writeln!(text, "picture none: {why}"),
-        None => Ok(()),
-    };
-    text
+/// The causes that the text lists. Missing code is none, unless the report has only one test.
+pub(crate) fn causes(report: &Report) -> Vec<Cause<'_>> {
+    let mut causes = report.causes();
+    causes.retain(|cause| !cause.example.failure().is_unwritten() || report.tests().count() == 1);
+    causes
 }
 
-fn costs_text(costs: &[Cost<'_>]) -> String {
-    let mut text = String::new();
-    for Cost { test, first, run_count, points } in costs {
-        let points = counted(number(*points), "point");
-        let runs = counted(test.runs.len(), "run");
-        let _ = writeln!(text, "        {}: {points}, {run_count} of {runs}", first.test);
+pub(crate) fn missing_code(report: &Report) -> String {
+    let failures = report.tests().filter_map(TestReport::first_not_passed).map(RunReport::failure);
+    let failures: Vec<_> = failures.collect();
+    lab_report::missing_code(&Vec::from_iter(failures.iter().map(AsRef::as_ref)))
+}
+
+pub(crate) fn summary(cause: &Cause<'_>, has_points: bool) -> CauseSummary {
+    CauseSummary {
+        title: cause.title(),
+        tests: cause.costs.iter().map(|cost| cost.first.test.clone()).collect(),
+        points: has_points.then(|| counted(number(Cost::sum(&cause.costs)), "point")),
+        consequences: cause.consequences().collect(),
+        replay: cause.example.replay.clone(),
     }
-    text
+}
+
+/// A whole failure, and where to read on.
+pub(crate) fn failure_text(run: &RunReport) -> String {
+    let text = paint(run.verdict, run.text.trim_end());
+    format!("{text}\n{}{}", picture_line(run.picture.as_ref()), run.failure().rule_line())
+}
+
+pub(crate) fn picture_line(picture: Option<&PictureLink>) -> String {
+    match picture {
+        Some(PictureLink::Page { path, .. }) => format!("picture {path}\n"),
+        Some(PictureLink::Missing(why)) => format!("picture none: {why}\n"),
+        None => String::new(),
+    }
 }
 
 /// A text whose first line has the colour of the verdict.
@@ -110,8 +132,8 @@ fn time(seconds: f64) -> String {
     format!("{seconds:.2} s")
 }
 
-/// Notes for the instructor.
-fn notes(report: &Report, text: &mut String) {
+/// The notes other than warnings.
+fn notes(report: &Report, has_points: bool, text: &mut String) {
     let undecided = report.runs().filter(|run| !run.verdict.counts());
     for run in undecided {
         let test = &run.test;
@@ -127,16 +149,14 @@ fn notes(report: &Report, text: &mut String) {
             "note    {test}, {clock} clock, seed {seed}: {verdict}{tries}; left out"
         );
     }
-    if let Some(why) = report.why_points_are_waived() {
-        let _ = writeln!(text, "note    {why}");
-    }
-    if let Some(why) = report.why_no_real_runs() {
-        let _ = writeln!(text, "note    {why}");
+    if has_points {
+        text.extend(report.why_points_are_waived().map(|why| format!("note    {why}\n")));
+        text.extend(report.why_no_real_runs().map(|why| format!("note    {why}\n")));
     }
     // Each note appears once, even if many runs have it.
     let mut seen: Vec<(String, &str, usize)> = Vec::new();
     for run in report.runs() {
-        for what in run.notes().iter().map(Note::gist) {
+        for what in run.notes().iter().filter(|note| !note.is_warning()).map(Note::gist) {
             match seen.iter_mut().find(|(known, ..)| *known == what) {
                 Some((.., count)) => *count += 1,
                 None => seen.push((what, &run.test, 1)),
@@ -159,7 +179,7 @@ fn notes(report: &Report, text: &mut String) {
     }
 }
 
-fn total(report: &Report) -> String {
+fn total(report: &Report, has_points: bool) -> String {
     let counts: Vec<String> = Verdict::ALL
         .into_iter()
         .map(|verdict| (verdict, report.runs().filter(|run| run.verdict == verdict).count()))
@@ -173,11 +193,10 @@ fn total(report: &Report) -> String {
         0.0 => String::new(),
         points => format!(", {} undecided", number(points)),
     };
-    format!(
-        "total {} of {} points{undecided}; {run_count} {runs}: {}; {}",
-        number(score.points),
-        number(score.points_max),
-        counts.join(", "),
-        time(report.wall_s)
-    )
+    let points = if has_points {
+        format!("{} of {} points{undecided}", number(score.points), number(score.points_max))
+    } else {
+        "not graded, because only some runs were done".to_owned()
+    };
+    format!("total {points}; {run_count} {runs}: {}; {}", counts.join(", "), time(report.wall_s))
 }

@@ -12,6 +12,7 @@ use lab_record::{ClockKind, Order, Record, RunSummary, Variables};
 use super::report::RunReport;
 use super::runner::{Purpose, Runner, order};
 use crate::run::plan::hash_text;
+use crate::run::verdict::harness_failure;
 
 #[derive(Debug, thiserror::Error)]
 pub(crate) enum NoPicture {
@@ -35,13 +36,28 @@ pub(crate) enum NoPicture {
 impl Runner {
     /// Repeats the run of `report`, for its picture.
     pub(crate) fn picture(&self, battery: &Path, report: &RunReport) -> Result<Picture, NoPicture> {
+        self.explain(battery, &mut report.clone(), |_| None)
+    }
+
+    /// Like `picture`, but also gives a brief failure its trail. `read` returns a file of the submission.
+    pub(crate) fn explain(
+        &self,
+        battery: &Path,
+        report: &mut RunReport,
+        read: impl Fn(&str) -> Option<String>,
+    ) -> Result<Picture, NoPicture> {
         if report.clock == ClockKind::Real {
             return Err(NoPicture::RealClock);
         }
 
         let mut order = order(&report.run(), Purpose::Verdict);
         order.picture = true;
+        order.fails_on.clone_from(&self.fails_on);
         let summary = self.repeat(battery, report, &order)?;
+        if report.failure().is_brief {
+            report.replace_failure(harness_failure(&report.run(), &summary));
+            report.quote(read);
+        }
         let mut picture = Picture::parse(&summary.picture.ok_or(NoPicture::Died)?)?;
         picture.set_failure(Some(report.failure().into_owned()));
         Ok(picture)

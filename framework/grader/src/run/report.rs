@@ -149,12 +149,19 @@ impl RunReport {
 
     /// Quotes the source lines that the failure refers to. `read` returns a file of the submission.
     pub(crate) fn quote(&mut self, read: impl Fn(&str) -> Option<String>) {
-        let Some(failure) = &mut self.failure else { return };
-        let before = failure.to_string();
+        let Some(mut failure) = self.failure.clone() else { return };
         failure.quote(|file| read(file).map(|text| clean(&text.replace('\r', ""))));
-        if let Some(version) = self.text.strip_prefix(&before) {
+        self.replace_failure(failure);
+    }
+
+    /// Replaces the failure by another account of it, in the text too.
+    pub(crate) fn replace_failure(&mut self, failure: Failure) {
+        let Some(old) = &self.failure else { return };
+        let failure = Failure { replay: old.replay.clone(), ..failure };
+        if let Some(version) = self.text.strip_prefix(&old.to_string()) {
             self.text = format!("{failure}{version}");
         }
+        self.failure = Some(failure);
     }
 
     pub(crate) fn add_replay_flag(&mut self, flag: &str) {
@@ -195,6 +202,10 @@ impl RunReport {
             return self.notes.iter().map(|text| old_texts::note(text)).collect();
         }
         self.typed_notes.clone()
+    }
+
+    pub(crate) fn rpc_count(&self) -> u64 {
+        self.figures.as_ref().map_or(0, |figures| figures.rpcs)
     }
 
     pub(crate) fn run(&self) -> Run {

@@ -27,6 +27,7 @@ use crate::support::environment::variables;
 use crate::support::files::set_mode;
 use crate::support::interrupt::interrupted;
 use crate::support::scratch::Scratch;
+use crate::support::text::quoted;
 
 /// Does the runs of a command, and has everything that they share.
 pub(crate) struct Runner {
@@ -39,6 +40,10 @@ pub(crate) struct Runner {
     pub(crate) trials_max: Option<NonZeroU32>,
     /// Whether the runs of randomized tests report their coverage points.
     pub(crate) measures_coverage: bool,
+    /// Whether the runs end with their verdicts. [`Runner::explain`] then adds the trail of a failure.
+    pub(crate) is_brief: bool,
+    /// The name of a warning that fails each run.
+    pub(crate) fails_on: Option<String>,
     /// Whether the runs test the extended reference. Their replay commands then get `--extended`.
     pub(crate) is_extended: bool,
     /// The environment of each run. A grading has none, so that no score depends on a variable.
@@ -87,6 +92,8 @@ impl Runner {
             sandbox,
             trials_max: None,
             measures_coverage: false,
+            is_brief: false,
+            fails_on: None,
             is_extended: false,
             variables: Vec::new(),
             watch: Watch::start(),
@@ -131,14 +138,24 @@ impl Runner {
         drop(idle);
     }
 
-    /// Like `make`, but never in a series. Only such a run has its printed output in the result.
+    /// Like `make`, but never in a series, and never brief. Only such a run has its printed output in
+    /// the result.
     pub(crate) fn make_alone(
         &self,
         battery: &Path,
         run: &Run,
         purpose: Purpose,
     ) -> Option<FinishedRun> {
-        self.make_by_order(battery, run, &self.order(run, purpose))
+        let mut order = self.order(run, purpose);
+        order.is_brief = false;
+        self.make_by_order(battery, run, &order)
+    }
+
+    /// Repeats a run that has passed with the warning `name`, and lets it fail for that.
+    pub(crate) fn fail_on(&self, battery: &Path, run: &Run, name: &str) -> Option<RunReport> {
+        let mut order = order(run, Purpose::Verdict);
+        order.fails_on = Some(name.to_owned());
+        Some(self.make_by_order(battery, run, &order)?.report)
     }
 
     fn make_by_order(&self, battery: &Path, run: &Run, order: &Order) -> Option<FinishedRun> {
@@ -146,7 +163,7 @@ impl Runner {
             return None;
         }
         match self.run(battery, order) {
-            Ok(ended) => finished(run, order, ended).map(|it| self.with_replay_flag(it)),
+            Ok(ended) => finished(run, order, ended).map(|it| self.with_replay_flags(it, order)),
             Err(error) => {
                 let ended = EndedRun::default();
                 let report = RunReport::new(run, not_started(run, &error), &ended);
@@ -172,10 +189,13 @@ impl Runner {
         *self.cpu.lock().entry(Some(order.clock)).or_default() += ended.used.cpu;
         self.idle.lock().push(series);
         let finished = finished(run, &order, ended).ok_or(Unfinished::Other)?;
-        Ok(self.with_replay_flag(finished))
+        Ok(self.with_replay_flags(finished, &order))
     }
 
-    fn with_replay_flag(&self, mut finished: FinishedRun) -> FinishedRun {
+    fn with_replay_flags(&self, mut finished: FinishedRun, order: &Order) -> FinishedRun {
+        if let Some(name) = &order.fails_on {
+            finished.report.add_replay_flag(&format!("--fail-on {}", quoted(name)));
+        }
         if self.is_extended {
             finished.report.add_replay_flag("--extended");
         }
@@ -186,6 +206,8 @@ impl Runner {
         let mut order = order(run, purpose);
         order.trials_max = self.trials_max;
         order.coverage = self.measures_coverage;
+        order.is_brief = self.is_brief;
+        order.fails_on.clone_from(&self.fails_on);
         order
     }
 

@@ -59,7 +59,7 @@ fn trusted(run: &Run, record: Record, ended: &EndedRun) -> Judgement {
 
 /// The failure that the harness has found, cleaned for display. Its replay command is replaced with
 /// the grader's, which includes the expected event hash.
-fn harness_failure(run: &Run, summary: &RunSummary) -> Failure {
+pub(super) fn harness_failure(run: &Run, summary: &RunSummary) -> Failure {
     let mut failure = summary.failure.clone().unwrap_or_default();
     failure.change_texts(|text| *text = clean(text));
     let test = run.test.clone();

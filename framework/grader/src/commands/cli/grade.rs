@@ -20,6 +20,14 @@ pub(crate) struct GradeArgs {
     #[arg(value_name = "PART|TEST")]
     pub(crate) selection: Vec<String>,
 
+    /// Run only the tests that failed when they last ran, with the same seeds. This gives no points
+    #[arg(long, conflicts_with_all = ["clock", "seed", "runs", "json", "out", "autolab"])]
+    pub(crate) failed: bool,
+
+    /// Stop at the first failure. There are points only if every run passes
+    #[arg(long, conflicts_with_all = ["json", "out", "autolab"])]
+    pub(crate) fail_fast: bool,
+
     /// The clock to grade under [default: both]
     #[arg(long, value_enum)]
     pub(crate) clock: Option<ClockChoice>,

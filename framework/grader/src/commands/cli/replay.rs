@@ -36,6 +36,10 @@ pub(crate) struct ReplayArgs {
     #[arg(long, value_name = "CLOCK", default_value = "virtual")]
     pub(crate) clock: ClockKind,
 
+    /// Fail for the warning with this name, and explain it
+    #[arg(long, value_name = "NAME", conflicts_with = "results")]
+    pub(crate) fail_on: Option<String>,
+
     /// The expected event hash: 16 hexadecimal digits
     #[arg(long, value_name = "HASH", value_parser = event_hash)]
     pub(crate) expect: Option<u64>,

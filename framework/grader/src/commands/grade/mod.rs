@@ -14,14 +14,14 @@ pub(crate) mod runs;
 mod secret;
 mod setting;
 pub(crate) mod submission;
+mod working_tree;
 
 use std::collections::BTreeMap;
 use std::path::Path;
-use std::sync::Arc;
 
 use lab_record::ClockKind;
 
-use crate::commands::cli::{GradeArgs, Profile};
+use crate::commands::cli::GradeArgs;
 use crate::course::changes::{self, Graded};
 use crate::course::entries::{Course, Request, Work};
 use crate::course::groups::{self, Group, sent_names};
@@ -30,19 +30,15 @@ use crate::course::outcome::Outcome;
 use crate::course::publish;
 use crate::error::GradeError;
 use crate::exit_code;
-use crate::reports::{autolab, class, files, terminal};
+use crate::reports::{autolab, class};
 use crate::results::ledger::{DEADLINES, ROSTER, SETTINGS, Settings, Transaction};
 use crate::results::{self, Doubt, Report};
-use crate::run::plan::ClockChoice;
 use crate::run::runner::Runner;
-use crate::run::seeds::Seeds;
-use crate::run::selection::select;
 use crate::sandbox::Sandbox;
 use crate::students::roster::Roster;
 use crate::support::interrupt::interrupted;
 use crate::support::print::{self, remark, say};
 use builds::Builder;
-use runs::make_runs;
 use setting::Setting;
 use submission::Submission;
 
@@ -50,37 +46,8 @@ use submission::Submission;
 pub(crate) fn grade(args: &GradeArgs) -> Result<u8, GradeError> {
     match &args.out {
         Some(out) => Transaction::run(out, &[], |ledger| grade_folder(args, ledger)),
-        None => grade_working_tree(args),
+        None => working_tree::grade(args),
     }
-}
-
-fn grade_working_tree(args: &GradeArgs) -> Result<u8, GradeError> {
-    let grading = args.battery.grading(&args.selection)?;
-    let tests = select(&args.selection, &grading)?;
-    let clocks = args.clock.unwrap_or(ClockChoice::Both);
-    let plan = args.plan(grading, tests, Seeds::Counted(args.seed.unwrap_or(1)), clocks, args.runs);
-    let (sandbox, _) = Sandbox::choose(args.sandbox_at_most(), args.require_sandbox)?;
-    let battery =
-        args.battery.open(&plan.grading, &plan.tests, args.profile == Some(Profile::Release))?;
-    let mut runner = Runner::open(plan.grading.file.limits, sandbox)?;
-    runner.is_extended = args.battery.is_extended(&plan.tests);
-    let name = if runner.is_extended { "extended reference" } else { "working tree" };
-    let mut submission = Submission::new(name, Some(battery), &plan, sandbox);
-    submission.sources = args.battery.sources(&plan.tests).map(Arc::new);
-    submission.pictures = Some(args.battery.place.workspace.join("target/failures"));
-    submission.keep_in(results::latest(&args.battery.place.workspace, "grade/working tree"));
-    let mut submissions = [submission];
-    make_runs(&mut submissions, &plan, &runner)?;
-    let [Submission { report, .. }] = submissions;
-
-    print::out(terminal::text(&report));
-    if let Some(path) = &args.json {
-        files::write_json(&report, path)?;
-    }
-    if args.autolab {
-        say!("{}", autolab::line(&report));
-    }
-    Ok(report.exit_code)
 }
 
 /// Grades the submissions that the first argument names, and commits the results.

@@ -101,11 +101,15 @@ fn run_under(
         task.purpose == Purpose::Control
             || !left_out.lock().contains(&(task.submission, task.run.clone()))
     };
+    let running = progress.running();
     run_all(
         plan.parallel_runs.under(clock),
         tasks(submissions, clock),
         is_needed,
-        |task| runner.make(batteries[task.submission].as_deref()?, &task.run, task.purpose),
+        |task| {
+            let battery = batteries[task.submission].as_deref()?;
+            running.during(&task.run.test, || runner.make(battery, &task.run, task.purpose))
+        },
         |task, finished, attempts| {
             let mut result = finished.report;
             result.attempts = attempts;
@@ -138,6 +142,11 @@ fn run_under(
                     let planned_count = submission.planned.len();
                     let needless = submission.add(result, plan);
                     progress.add_planned((submission.planned.len() - planned_count) as u64);
+                    if submission.shows_verdicts
+                        && let Some(count) = submission.passed_count(&task.run.test, clock)
+                    {
+                        progress.add_pass(&task.run.test, clock, count);
+                    }
                     if !is_decided {
                         undecided.insert((task.submission, task.run.clone()));
                     }
@@ -162,6 +171,7 @@ fn run_under(
                 left_out.lock().insert((task.submission, run));
             }
             let so_far = match submission.open.first() {
+                None if submission.shows_verdicts => return is_decided, // the table follows
                 None => "",
                 Some(next) if next.clock != clock => " under the virtual clock",
                 _ => return is_decided,

@@ -7,6 +7,8 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Instant;
 
+use lab_record::ClockKind;
+
 use super::setting::{Setting, Taken};
 use crate::build::compile::Diagnosis;
 use crate::build::submission::Built;
@@ -18,7 +20,7 @@ use crate::reports::files;
 use crate::results::{self, Head, Log, LoggedRun, PICTURES, Report, SOURCES, Status, Workplace};
 use crate::run::plan::{Plan, Run, SeedKeys};
 use crate::run::report::RunReport;
-use crate::run::verdict::clean;
+use crate::run::verdict::{Verdict, clean};
 use crate::sandbox::Sandbox;
 use crate::students::intake::Sources;
 use crate::support::files::remove;
@@ -54,6 +56,10 @@ pub(crate) struct Submission {
     /// Whether the code is untrusted, because somebody other than the user wrote it. Some of its
     /// runs are then also done as controls.
     pub(crate) is_controlled: bool,
+    /// Whether each test gets a line as soon as its verdict is known.
+    pub(crate) shows_verdicts: bool,
+    /// Whether the first failure cancels all other runs.
+    pub(crate) fails_fast: bool,
     /// The first error in writing files.
     pub(crate) first_error: Option<GradeError>,
     /// The results folder and its log. `None` if the grader cannot write into the working tree.
@@ -92,6 +98,14 @@ impl Submission {
             seed_keys,
             ..Submission::default()
         }
+    }
+
+    /// Replaces the planned runs by these, and plans no further ones.
+    pub(crate) fn limit_to(&mut self, runs: Vec<Run>) {
+        self.report.runs_planned = runs.len();
+        self.seed_keys.clear();
+        self.planned.clone_from(&runs);
+        self.open = runs;
     }
 
     /// From now on, writes its log and its reports to `folder`, if that is possible.
@@ -311,8 +325,12 @@ impl Submission {
         result.quote(|file| self.sources.as_ref()?.files.get(file).cloned());
         let run = result.run();
         let logged = LoggedRun { test: run.test.clone(), kept: None, run: result.clone() };
+        let is_last = self.fails_fast && result.verdict.is_failure();
         self.report.add(result);
         self.open.retain(|open| *open != run);
+        if is_last {
+            return std::mem::take(&mut self.open);
+        }
         let needless = self.give_up(&run.test);
         // The head comes first, so that a log never looks complete while further runs are due.
         if self.plan_further_runs(&run.test, plan) {
@@ -340,6 +358,15 @@ impl Submission {
             results.head.planned.extend_from_slice(&runs);
         }
         !runs.is_empty()
+    }
+
+    /// The number of runs of `test` under `clock`, if they are all over and have all passed.
+    pub(super) fn passed_count(&self, test: &str, clock: ClockKind) -> Option<usize> {
+        if self.open.iter().any(|run| run.test == test && run.clock == clock) {
+            return None;
+        }
+        let runs = || self.report.runs().filter(|run| run.test == test && run.clock == clock);
+        runs().all(|run| run.verdict == Verdict::Pass).then(|| runs().count())
     }
 
     /// Whether the points for the test of `run` are lost, whatever the result of `run` is.

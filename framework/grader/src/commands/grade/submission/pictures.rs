@@ -74,11 +74,7 @@ impl Submission {
                 }
             }
         };
-        let path = if self.is_controlled {
-            format!("{PICTURES}/{file}")
-        } else {
-            path.display().to_string()
-        };
+        let path = format!("{PICTURES}/{file}");
         let trace = lab_picture::trace(&picture, &TRACE);
         self.report.add_picture(run, PictureLink::Page { path, trace });
     }
