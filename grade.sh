@@ -91,7 +91,7 @@ END
         fi
         cat >&2 <<'END'
 error[build]: the server does not build; see cargo's messages above
-run     cargo check -p kvraft
+run     cargo build -p lab-serve
 means   no server was started; exit code 5
 END
         exit 5

@@ -45,7 +45,10 @@ pub(crate) enum GradeError {
     )]
     DoesNotFit { name: String, source: CatalogueError },
 
-    /// The code does not compile. The text is the complete message, with a summary of the errors.
+    /// The working tree does not compile. `first_error` is the compiler's own text.
+    #[error("{summary}")]
+    WorkingTree { summary: String, first_error: String },
+    /// A submission does not compile. The text is the complete message, with a summary of the errors.
     #[error("{0}")]
     Compile(String),
     #[error(

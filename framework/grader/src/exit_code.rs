@@ -30,7 +30,7 @@ pub(crate) fn from_error(error: &GradeError) -> u8 {
         | GradeError::Conflict { .. }
         | GradeError::NotRead { .. } => USAGE,
         GradeError::Nothing { .. } | GradeError::NoMutant { .. } => NOTHING_SELECTED,
-        GradeError::Compile(_) => DOES_NOT_COMPILE,
+        GradeError::WorkingTree { .. } | GradeError::Compile(_) => DOES_NOT_COMPILE,
         GradeError::NoToolchain { .. } | GradeError::NoGo { .. } => NO_TOOLCHAIN,
         GradeError::CargoFailed { .. }
         | GradeError::NoCache { .. }

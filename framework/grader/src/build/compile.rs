@@ -15,6 +15,7 @@ use crate::lab::student_crates;
 use crate::run::supervise::{EndedRun, Limit, RunEnd};
 use crate::run::verdict::clean;
 use crate::support::print::remark;
+use crate::support::text::quoted;
 
 /// How often the grader reports the progress of a long build, if cargo does not show it.
 const PROGRESS_EVERY: Duration = Duration::from_secs(15);
@@ -96,7 +97,10 @@ pub(crate) fn run(mut cargo: Command, what: &str) -> Result<(PathBuf, CargoRepor
 
     match built.binary.take() {
         Some(binary) if status.success() => Ok((binary, built)),
-        _ if !built.errors.is_empty() => Err(GradeError::Compile(not_compiled(&built.errors))),
+        _ if !built.errors.is_empty() => Err(GradeError::WorkingTree {
+            summary: not_compiled(&built.errors, &repeating(&cargo)),
+            first_error: clean(&built.errors[0].rendered),
+        }),
         _ => Err(GradeError::CargoFailed { output: Indented(last_lines(&text, status)) }),
     }
 }
@@ -129,21 +133,31 @@ pub(crate) struct CodeError {
     rendered: String,
 }
 
-/// The error message for a working tree that does not compile.
-fn not_compiled(errors: &[CodeError]) -> String {
+/// The same command for a person. A shorter one, such as `cargo check`, would need another build, and
+/// might not compile the file with the error.
+fn repeating(cargo: &Command) -> String {
+    let words = cargo.get_args().map(|word| quoted(&word.to_string_lossy()));
+    let words: Vec<String> = words.filter(|word| !word.contains("--message-format")).collect();
+    let elsewhere = cargo
+        .get_current_dir()
+        .filter(|folder| folder.canonicalize().ok() != std::env::current_dir().ok());
+    let change = elsewhere.map(|folder| format!("cd {} && ", quoted(&folder.to_string_lossy())));
+    format!("{}cargo {}", change.unwrap_or_default(), words.join(" "))
+}
+
+/// The error message for a working tree that does not compile. `command` shows the errors in full.
+fn not_compiled(errors: &[CodeError], command: &str) -> String {
     let mut packages = BTreeMap::<&str, usize>::new();
     for error in errors {
         *packages.entry(&error.package).or_default() += 1;
     }
     let counts =
         packages.iter().map(|(package, count)| format!("{} in {package}", counted(*count)));
-    let checks = packages.keys().map(|package| format!("cargo check -p {package}"));
     format!(
-        "error[build]: the working tree does not compile: {}{}\nrun     {}\n\
+        "error[build]: the working tree does not compile: {}{}\nrun     {command}\n\
          means   no test was run; exit code 5",
         counts.collect::<Vec<_>>().join(", "),
         places(errors),
-        checks.collect::<Vec<_>>().join("\n        ")
     )
 }
 

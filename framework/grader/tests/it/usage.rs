@@ -210,6 +210,20 @@ fn grade(workspace: &Path) -> common::GraderOutput {
 }
 
 #[test]
+fn the_advice_after_a_build_error_shows_that_error() {
+    for file in ["raft/src/lib.rs", "tests/tests/battery.rs"] {
+        let folder = workspace("pub fn make() {}\n");
+        std::fs::write(folder.path().join(file), "pub fn main() { voted() }").expect("a file");
+        let output = grade(folder.path());
+        let advice = output.err.lines().find_map(|line| line.strip_prefix("run     "));
+        let mut shell = Command::new("sh");
+        shell.args(["-c", advice.expect(&output.err)]).env_remove("CARGO_TARGET_DIR");
+        let repeated = run(shell).err;
+        assert!(repeated.contains("cannot find function `voted`"), "{file}: {repeated}");
+    }
+}
+
+#[test]
 fn compiler_errors_are_reported_in_a_few_lines() {
     let folder = workspace("pub fn make() {\n    let _: u64 = Some(1_u64);\n    voted();\n}\n");
     let output = grade(folder.path());
@@ -218,7 +232,6 @@ fn compiler_errors_are_reported_in_a_few_lines() {
         "error[build]: the working tree does not compile: 2 errors in raft",
         "  raft/src/lib.rs:2:18  expected `u64`, found `Option<u64>`",
         "  raft/src/lib.rs:3:5   cannot find function `voted` in this scope",
-        "run     cargo check -p raft",
         "means   no test was run; exit code 5",
     ] {
         assert!(
