@@ -1,11 +1,13 @@
 //! Failures and tables for a terminal. The colours only repeat what the text says.
 
 use std::fmt::Write;
+use std::path::Path;
 
 use colored::Colorize;
 use lab_report::{CauseSummary, Note, list_causes};
 
 use super::{counted, number, tally};
+use crate::exit_code;
 use crate::results::{Cause, Cost, PartReport, Passes, Report, Score, TestReport};
 use crate::run::report::{PictureLink, RunReport, wall_s};
 use crate::run::verdict::Verdict;
@@ -48,6 +50,23 @@ pub(crate) fn text(report: &Report, ending: &Ending) -> String {
     text
 }
 
+/// Says why a single submission has lost points, and where its report in `folder` is. Empty if it has
+/// lost none.
+pub(crate) fn lost_points(report: &Report, folder: &Path) -> String {
+    if !report.status.has_points() || report.exit_code == exit_code::ALL_PASSED {
+        return String::new();
+    }
+    let mut text = String::new();
+    if report.status.is_of_runs() {
+        text = missing_code(report);
+        let causes = causes(report);
+        for (number, cause) in (1..).zip(&causes) {
+            let _ = writeln!(text, "{}", summary(cause, true).heading(number, causes.len()));
+        }
+    }
+    format!("{text}report  {}\n", folder.join("report.md").display())
+}
+
 /// The causes that the text lists. Missing code is none, unless the report has only one test.
 pub(crate) fn causes(report: &Report) -> Vec<Cause<'_>> {
     let mut causes = report.causes();
@@ -55,13 +74,13 @@ pub(crate) fn causes(report: &Report) -> Vec<Cause<'_>> {
     causes
 }
 
-pub(crate) fn missing_code(report: &Report) -> String {
+fn missing_code(report: &Report) -> String {
     let failures = report.tests().filter_map(TestReport::first_not_passed).map(RunReport::failure);
     let failures: Vec<_> = failures.collect();
     lab_report::missing_code(&Vec::from_iter(failures.iter().map(AsRef::as_ref)))
 }
 
-pub(crate) fn summary(cause: &Cause<'_>, has_points: bool) -> CauseSummary {
+fn summary(cause: &Cause<'_>, has_points: bool) -> CauseSummary {
     CauseSummary {
         title: cause.title(),
         tests: cause.costs.iter().map(|cost| cost.first.test.clone()).collect(),

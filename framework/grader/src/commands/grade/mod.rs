@@ -30,7 +30,7 @@ use crate::course::outcome::Outcome;
 use crate::course::publish;
 use crate::error::GradeError;
 use crate::exit_code;
-use crate::reports::{autolab, class};
+use crate::reports::{autolab, class, terminal};
 use crate::results::ledger::{DEADLINES, ROSTER, SETTINGS, Settings, Transaction};
 use crate::results::{self, Doubt, Report};
 use crate::run::runner::Runner;
@@ -135,7 +135,7 @@ fn grade_folder(args: &GradeArgs, ledger: &mut Transaction) -> Result<u8, GradeE
     // After an interruption, keep the folder's earlier final results. If it has none, publish the
     // points so far, because an autograder with a time limit reads them.
     if interrupted() && before.iter().any(Report::is_final) {
-        print_table(args, shown, cpu);
+        print_table(args, &out, shown, cpu);
         remark!("note    no result in `{}` has changed; the finished runs are kept", out.display());
         return Ok(exit_code::INTERRUPTED);
     }
@@ -169,15 +169,23 @@ fn grade_folder(args: &GradeArgs, ledger: &mut Transaction) -> Result<u8, GradeE
             shown.insert(name, own.decided(&report.decision));
         }
     }
-    let code = print_table(args, shown, cpu);
+    let code = print_table(args, &out, shown, cpu);
     published.print();
     Ok(code)
 }
 
 /// Prints the table of the students that this command has graded, and returns the exit code.
-fn print_table(args: &GradeArgs, reports: BTreeMap<String, Report>, cpu: Option<String>) -> u8 {
+fn print_table(
+    args: &GradeArgs,
+    out: &Path,
+    reports: BTreeMap<String, Report>,
+    cpu: Option<String>,
+) -> u8 {
     let reports: Vec<Report> = reports.into_values().collect();
     print::out(class::text(&reports));
+    if let [report] = &reports[..] {
+        print::out(terminal::lost_points(report, &out.join(&report.submission)));
+    }
     if let Some(cpu) = cpu {
         say!("{cpu}");
     }

@@ -138,6 +138,11 @@ impl Submission {
         match &sources {
             Some(sources) => {
                 for krate in sources.missing_crates() {
+                    if plan.tests.iter().any(|test| plan.grading.needs(test, krate)) {
+                        let remark =
+                            format!("`{krate}/src` is missing, so its tests get no points");
+                        report.remarks.push(remark);
+                    }
                     mark_missing(report, &plan.grading, krate, None);
                     open.retain(|run| !plan.grading.needs(&run.test, krate));
                 }
