@@ -3,6 +3,7 @@
 
 pub(crate) mod cli;
 mod decide;
+mod explain;
 mod follow_up;
 mod go;
 pub(crate) mod grade;

@@ -8,6 +8,7 @@ use clap::{CommandFactory, FromArgMatches};
 
 use crate::commands::cli::{Cli, Command};
 use crate::commands::decide;
+use crate::commands::explain;
 use crate::commands::go;
 use crate::commands::grade;
 use crate::commands::gradescope;
@@ -59,14 +60,13 @@ pub(crate) fn run() -> u8 {
     }
 }
 
-/// The command-line arguments. With `--out`, a first argument `decide`, `go` or `gradescope` names a
-/// folder of submissions, so it gets the prefix `./` to keep clap from reading it as a command.
+/// The command-line arguments. With `--out`, a command that has no such flag names a folder of
+/// submissions, so it gets the prefix `./` to keep clap from reading it as a command.
 fn words() -> Vec<OsString> {
     let mut words: Vec<OsString> = std::env::args_os().collect();
     let has_out = words.iter().any(|word| word.as_encoded_bytes().starts_with(b"--out"));
-    if has_out
-        && words.get(1).is_some_and(|word| word == "decide" || word == "go" || word == "gradescope")
-    {
+    let without_out = ["decide", "explain", "go", "gradescope"];
+    if has_out && words.get(1).is_some_and(|word| without_out.iter().any(|it| word == it)) {
         words[1] = PathBuf::from(".").join(&words[1]).into();
     }
     words
@@ -77,6 +77,7 @@ fn call(mut cli: Cli) -> Result<u8, GradeError> {
     cli.find_workspace()?;
     match cli.command {
         None => grade::grade(&cli.grade),
+        Some(Command::Explain(args)) => explain::explain(&args),
         Some(Command::Stress(args)) => stress::stress(&args),
         Some(Command::Merge(args)) => merge::merge(&args),
         Some(Command::Mutants(args)) => mutants::run(&args),

@@ -51,6 +51,7 @@ pub(crate) struct Cli {
 /// The commands other than grading.
 #[derive(Debug, Subcommand)]
 pub(crate) enum Command {
+    Explain(ExplainArgs),
     Stress(StressArgs),
     Merge(MergeArgs),
     Mutants(MutantsArgs),
@@ -61,6 +62,17 @@ pub(crate) enum Command {
     Undo(UndoArgs),
     History(HistoryArgs),
     Go(GoArgs),
+}
+
+/// Prints a rule, with the bugs that usually violate it.
+#[derive(Debug, Args)]
+pub(crate) struct ExplainArgs {
+    /// The ID of a rule, as a failure names it: `E5`
+    #[arg(value_name = "RULE", required = true)]
+    pub(crate) rules: Vec<String>,
+
+    #[command(flatten)]
+    pub(crate) place: PlaceArgs,
 }
 
 /// Tests an unchanged Go solution of MIT's lab in deterministic simulation.
@@ -354,6 +366,7 @@ impl Cli {
                 args.battery.place.find_framework()
             }
             Some(Command::Replay(args)) => args.battery.find_working_tree(),
+            Some(Command::Explain(args)) => args.place.find_framework(),
             Some(Command::Merge(args)) => args.place.find_framework(),
             Some(Command::Mutants(args)) => args.place.find_framework(),
             Some(Command::Handout(args)) => args.place.find_framework(),
