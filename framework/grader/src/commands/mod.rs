@@ -12,6 +12,7 @@ pub(crate) mod handout;
 pub(crate) mod history;
 pub(crate) mod merge;
 pub(crate) mod mutants;
+mod one_submission;
 pub(crate) mod replay;
 pub(crate) mod session;
 pub(crate) mod stress;

@@ -1,20 +1,17 @@
 //! Repeats one run, and compares its result with that of the original run.
 
-use std::path::{Path, PathBuf};
+use std::path::Path;
 
 use colored::control::SHOULD_COLORIZE;
 use lab_picture::{Picture, View};
 use lab_record::ClockKind;
 use lab_report::after_one_seed;
 
-use crate::build;
-use crate::build::arguments::Optimisation;
 use crate::build::base::Base;
-use crate::build::submission::BuildTask;
-use crate::build::workspace::NotBuilt;
 use crate::commands::cli::ReplayArgs;
 use crate::commands::follow_up::{FollowUp, warnings};
-use crate::error::{GradeError, Indented};
+use crate::commands::one_submission::build_in_sandbox;
+use crate::error::GradeError;
 use crate::exit_code;
 use crate::lab::points::{Grading, part_of};
 use crate::reports::files;
@@ -23,10 +20,7 @@ use crate::results::{self, Entry, Head, Report};
 use crate::run::plan::{Run, hash_text};
 use crate::run::report::RunReport;
 use crate::run::runner::{FinishedRun, Purpose, Runner};
-use crate::run::selection::select;
-use crate::run::verdict::{Verdict, clean};
-use crate::sandbox::Sandbox;
-use crate::students::intake::{self, Sources};
+use crate::run::verdict::Verdict;
 use crate::support::print;
 use crate::support::print::{remark, some_of};
 
@@ -86,9 +80,9 @@ impl Expected {
 /// Repeats the run that the flags name, prints its result, and compares its event hash with the
 /// expected one.
 pub(crate) fn replay(args: &ReplayArgs) -> Result<u8, GradeError> {
-    let grading = args.grading()?;
-    let submission = args.submission();
-    let results = submission.filter(|path| path.join(results::FILE).exists());
+    let code = args.code();
+    let grading = code.grading()?;
+    let results = code.results();
     let run = choose_run(args, &grading, results)?;
     let tests = std::slice::from_ref(&run.test);
     let from_flag = Expected { hash: args.expect.map(hash_text), verdict: None };
@@ -100,20 +94,17 @@ pub(crate) fn replay(args: &ReplayArgs) -> Result<u8, GradeError> {
         }
         _ => from_flag,
     };
-    let (mut runner, battery, sources) = match submission {
-        Some(path) => {
-            let kept = results.map(|results| results.join(results::SOURCES));
-            let sources = intake::take(kept.as_deref().unwrap_or(path)).map_err(|why| {
-                GradeError::NotRead { path: path.to_owned(), why: why.to_string() }
-            })?;
-            let (runner, battery) = build_in_sandbox(args, &grading, &sources, &run)?;
-            (runner, battery, Some(sources))
+    let sources = code.sources()?;
+    let (mut runner, battery) = match &sources {
+        Some(sources) => {
+            let base = Base::for_few_runs(&args.battery.place.workspace);
+            build_in_sandbox(&code, &grading, sources, tests, base)?
         }
         None => {
             let battery = args.battery.open(&grading, tests, false)?;
             let mut runner = Runner::for_own_code(grading.file.limits)?;
             runner.is_extended = args.battery.is_extended(tests);
-            (runner, battery, None)
+            (runner, battery)
         }
     };
     runner.fails_on.clone_from(&args.fail_on);
@@ -202,11 +193,8 @@ fn choose_run(
     grading: &Grading,
     results: Option<&Path>,
 ) -> Result<Run, GradeError> {
-    let words = args.tests();
-    let tests = match args.submission() {
-        Some(_) => select(&words, grading)?,
-        None => args.battery.select(&words, grading)?,
-    };
+    let code = args.code();
+    let tests = code.tests(grading)?;
     let Some(seed) = args.seed else {
         let report = results.map(results::report).transpose()?;
         let failures = report.iter().flat_map(Report::runs).filter(|run| run.verdict.is_failure());
@@ -221,56 +209,13 @@ fn choose_run(
             .ok_or_else(|| GradeError::usage(why, "the same command with a test and --seed N"));
     };
     let [test] = tests.as_slice() else {
-        let words = words.join(" ");
+        let words = code.words.join(" ");
         let count = tests.len();
         let names = some_of(&tests);
         let why = format!("`{words}` is not a single test\n  it names {count} tests: {names}");
         return Err(GradeError::usage(why, "the same command with the full name of one of them"));
     };
     Ok(Run { test: test.clone(), clock: args.clock, seed })
-}
-
-/// Builds and checks a submission as a grading does. Returns the runner for it, and its battery.
-fn build_in_sandbox(
-    args: &ReplayArgs,
-    grading: &Grading,
-    sources: &Sources,
-    run: &Run,
-) -> Result<(Runner, PathBuf), GradeError> {
-    args.battery.refuse_extended()?;
-    if args.battery.battery.is_some() {
-        let why = "a submission needs a battery of its own";
-        return Err(GradeError::usage(why, "the same command without --battery"));
-    }
-    let sandbox = Sandbox::for_submissions(args.sandbox, args.required_sandbox()?)?;
-    let runner = Runner::open(grading.file.limits, sandbox)?;
-    let workspace = &args.battery.place.workspace;
-    let tests = std::slice::from_ref(&run.test);
-    let framework =
-        build::for_submissions(workspace, grading, tests, Base::for_few_runs(workspace), &runner)?;
-    let not_built = |why: &str| {
-        GradeError::Compile(format!(
-            "error[build]: the submission cannot run: {why}\nmeans   no test was run; exit code 5"
-        ))
-    };
-    if let Some(krate) = sources.missing_crates().find(|krate| grading.needs(&run.test, krate)) {
-        return Err(not_built(&format!("it has no crate `{krate}`")));
-    }
-    remark!("build   the submission");
-    let home = &runner.scratch().join("battery");
-    let task = BuildTask { home, runner: &runner, optimisation: Optimisation::Full };
-    match framework.build_what_compiles(sources, task) {
-        Ok(built) => match built.left_out.iter().find(|(name, _)| grading.needs(&run.test, name)) {
-            Some((_, why)) => Err(not_built(&why.short)),
-            None => Ok((runner, built.battery)),
-        },
-        Err(NotBuilt::DoesNotCompile(why)) => Err(not_built(&why.short)),
-        Err(NotBuilt::Refused(why)) => Err(not_built(&clean(&why))),
-        Err(NotBuilt::Crashed(why) | NotBuilt::ByMachine(why)) => {
-            Err(GradeError::CargoFailed { output: Indented(why) })
-        }
-        Err(NotBuilt::Interrupted) => Err(not_built("interrupted")),
-    }
 }
 
 /// The trace for the terminal. Also writes the picture to a file if the user asked for that.

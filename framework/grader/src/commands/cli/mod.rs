@@ -2,6 +2,7 @@
 //!
 //! Without a command, the grader grades. A command with many flags has its own file here.
 
+mod code;
 mod grade;
 mod gradescope;
 mod mutants;
@@ -23,6 +24,7 @@ use crate::lab::version;
 use crate::run::selection;
 use crate::students::intake::Sources;
 
+pub(crate) use code::Code;
 pub(crate) use grade::GradeArgs;
 pub(crate) use gradescope::GradescopeArgs;
 pub(crate) use mutants::{MutantsArgs, Until};
@@ -362,7 +364,7 @@ impl Cli {
             None if self.grade.out.is_some() => self.grade.battery.place.find_framework(),
             None => self.grade.battery.find_working_tree(),
             Some(Command::Stress(args)) => args.battery.find_working_tree(),
-            Some(Command::Replay(args)) if args.submission().is_some() => {
+            Some(Command::Replay(args)) if args.code().submission.is_some() => {
                 args.battery.place.find_framework()
             }
             Some(Command::Replay(args)) => args.battery.find_working_tree(),
