@@ -143,10 +143,20 @@ pub(crate) fn check_points(battery: &Path, grading: &Grading) -> Result<(), Grad
 }
 
 pub(crate) fn tests(battery: &Path) -> Result<Vec<String>, GradeError> {
+    list(battery, &[])
+}
+
+/// The targeted tests of `rule` in `battery`.
+pub(crate) fn tests_of_rule(battery: &Path, rule: &str) -> Result<Vec<String>, GradeError> {
+    list(battery, &["--rule", rule])
+}
+
+fn list(battery: &Path, flags: &[&str]) -> Result<Vec<String>, GradeError> {
     let no_listing = |why: String| GradeError::NoListing { path: battery.to_owned(), why };
     let absolute = std::path::absolute(battery).map_err(GradeError::NoProcess)?;
     let output = Command::new(absolute)
         .args(["--list", "--format", "terse"])
+        .args(flags)
         .stdin(Stdio::null())
         .output()
         .map_err(|error| no_listing(error.to_string()))?;

@@ -15,14 +15,22 @@ use crate::run::verdict::clean;
 use crate::students::intake::Sources;
 use crate::support::print::remark;
 
-/// Builds and checks the submission for these `tests`. Returns the runner for it, and its battery.
+/// A submission that is ready to run.
+pub(crate) struct BuiltSubmission {
+    pub(crate) runner: Runner,
+    pub(crate) battery: PathBuf,
+    /// A battery with the same tests and none of the submission's code. It may run outside the sandbox.
+    pub(crate) trusted_battery: PathBuf,
+}
+
+/// Builds and checks the submission for these `tests`.
 pub(crate) fn build_in_sandbox(
     code: &Code<'_>,
     grading: &Grading,
     sources: &Sources,
     tests: &[String],
     base: Base,
-) -> Result<(Runner, PathBuf), GradeError> {
+) -> Result<BuiltSubmission, GradeError> {
     code.battery.refuse_extended()?;
     if code.battery.battery.is_some() {
         let why = "a submission needs a battery of its own";
@@ -47,7 +55,11 @@ pub(crate) fn build_in_sandbox(
     match framework.build_what_compiles(sources, task) {
         Ok(built) => match built.left_out.iter().find(|(name, _)| is_needed(name)) {
             Some((_, why)) => Err(not_built(&why.short)),
-            None => Ok((runner, built.battery)),
+            None => Ok(BuiltSubmission {
+                runner,
+                battery: built.battery,
+                trusted_battery: framework.battery,
+            }),
         },
         Err(NotBuilt::DoesNotCompile(why)) => Err(not_built(&why.short)),
         Err(NotBuilt::Refused(why)) => Err(not_built(&clean(&why))),

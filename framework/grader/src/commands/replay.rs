@@ -98,7 +98,8 @@ pub(crate) fn replay(args: &ReplayArgs) -> Result<u8, GradeError> {
     let (mut runner, battery) = match &sources {
         Some(sources) => {
             let base = Base::for_few_runs(&args.battery.place.workspace);
-            build_in_sandbox(&code, &grading, sources, tests, base)?
+            let built = build_in_sandbox(&code, &grading, sources, tests, base)?;
+            (built.runner, built.battery)
         }
         None => {
             let battery = args.battery.open(&grading, tests, false)?;

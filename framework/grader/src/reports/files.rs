@@ -57,7 +57,7 @@ fn write_views(report: &Report, folder: &Path) -> Result<(), GradeError> {
     }
     write_json(&gradescope::results(report), &folder.join("results.json"))?;
     write_for_student(report, folder)?;
-    write_text(&junit::document(report), &folder.join("junit.xml"))?;
+    write_text(&junit::document(report), &folder.join(junit::FILE))?;
     write_text(&(autolab::line(report) + "\n"), &folder.join("autolab.json"))?;
     let path = folder.join("classroom50.json");
     let earlier = serde_json::from_slice(&fs::read(&path).unwrap_or_default()).unwrap_or_default();

@@ -5,9 +5,12 @@ use std::time::Duration;
 use quick_junit::{NonSuccessKind, TestCase, TestCaseStatus, TestSuite};
 
 use super::{student, tallies};
-use crate::results::{Report, Status, TestReport};
+use crate::lab::points::part_of;
+use crate::results::{Counts, Report, Status, Tally, TestReport, Times};
 use crate::run::report::wall_s;
 use crate::run::verdict::{Verdict, clean};
+
+pub(crate) const FILE: &str = "junit.xml";
 
 pub(crate) fn document(report: &Report) -> String {
     let mut document = quick_junit::Report::new(format!("lab: {}", report.submission));
@@ -22,6 +25,40 @@ pub(crate) fn document(report: &Report) -> String {
         document.add_test_suite(suite);
     }
     document.to_string().expect("a string takes all text")
+}
+
+/// The document for a stress run. `times` has only the runs of the present command.
+pub(crate) fn stress_document(tally: &Tally, tests: &[String], times: &Times) -> String {
+    let mut document = quick_junit::Report::new("lab: stress");
+    for tests in tests.chunk_by(|one, next| part_of(one) == part_of(next)) {
+        let part = part_of(&tests[0]);
+        let mut suite = TestSuite::new(xml_text(part));
+        for test in tests {
+            let name = test.split_once("::").map_or(test.as_str(), |(_, bare)| bare);
+            let mut case = TestCase::new(xml_text(name), stress_status(tally, test));
+            case.set_classname(xml_text(part)).set_time(time(times.total_s(test)));
+            suite.add_test_case(case);
+        }
+        document.add_test_suite(suite);
+    }
+    document.to_string().expect("a string takes all text")
+}
+
+fn stress_status(tally: &Tally, test: &str) -> TestCaseStatus {
+    let Counts { counted, failed, undecided } = tally.together(&[test]);
+    let mut status = match tally.example(test) {
+        Some(run) => {
+            let is_fail = run.verdict == Verdict::Fail;
+            let kind = if is_fail { NonSuccessKind::Failure } else { NonSuccessKind::Error };
+            let mut status = TestCaseStatus::non_success(kind);
+            status.set_description(xml_text(&run.text));
+            status
+        }
+        None if counted == 0 => TestCaseStatus::skipped(),
+        None => return TestCaseStatus::success(),
+    };
+    status.set_message(format!("{failed} of {counted} runs failed, {undecided} undecided"));
+    status
 }
 
 fn status(report: &Report, test: &TestReport) -> TestCaseStatus {

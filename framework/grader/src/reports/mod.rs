@@ -17,7 +17,7 @@ pub(crate) mod feedback;
 pub(crate) mod files;
 pub(crate) mod gradebook;
 mod gradescope;
-mod junit;
+pub(crate) mod junit;
 pub(crate) mod lateness;
 pub(crate) mod mixed;
 pub(crate) mod progress;

@@ -9,6 +9,7 @@ use indicatif::{ProgressBar, ProgressStyle};
 use lab_record::ClockKind;
 use parking_lot::Mutex;
 
+use super::rates::percent;
 use super::{counted, thousands};
 use crate::run::report::RunReport;
 use crate::run::verdict::Verdict;
@@ -26,6 +27,8 @@ pub(crate) struct Progress {
     /// How many runs there will be, if that is known.
     planned: Option<u64>,
     left: Option<Duration>,
+    /// The upper bound of the failure rate so far, in a stress run.
+    pub(crate) bound: Option<f64>,
     /// The tests whose first failure has been shown.
     failed_tests: BTreeSet<String>,
     bar: Option<ProgressBar>,
@@ -43,6 +46,7 @@ impl Progress {
             not_passed: 0,
             planned,
             left: None,
+            bound: None,
             failed_tests: BTreeSet::new(),
             bar: std::io::stderr().is_terminal().then(|| bar(planned)),
             next_line: began + FIRST_LINE,
@@ -98,8 +102,10 @@ impl Progress {
         let seconds = self.began.elapsed().as_secs_f64();
         let rate = self.finished as f64 / seconds.max(1e-3);
         let left = self.left.map_or(String::new(), |left| until(self.goal, left));
+        let bound =
+            self.bound.map_or(String::new(), |it| format!(", rate at most {}", percent(it)));
         format!(
-            "{rate:.0} runs a second, {} not passed, {seconds:.0} s{left}",
+            "{rate:.0} runs a second, {} not passed{bound}, {seconds:.0} s{left}",
             thousands(self.not_passed)
         )
     }
@@ -178,7 +184,7 @@ pub(crate) fn until(what: &str, left: Duration) -> String {
 fn bar(planned: Option<u64>) -> ProgressBar {
     let (bar, template) = match planned {
         Some(planned) => {
-            (ProgressBar::new(planned), "{bar:30} {pos}/{len} runs, {msg}\nnow: {prefix:72!}")
+            (ProgressBar::new(planned), "{bar:20} {pos}/{len} runs, {msg}\nnow: {prefix:72!}")
         }
         None => (ProgressBar::no_length(), "{spinner} {pos} runs, {msg}\nnow: {prefix:72!}"),
     };

@@ -7,23 +7,28 @@ use std::time::Duration;
 use super::statistics::upper_bound;
 use super::thousands;
 use crate::lab::points::part_of;
-use crate::results::{Counts, Group, Head, Tally};
+use crate::results::{Counts, Group, Head, Tally, Times};
 use crate::run::verdict::Verdict;
 use crate::support::print;
 
 const GROUPS_MAX: usize = 20;
 
-/// The whole report: rates, groups of failures, notes, and the number of runs. `now` has the number
-/// and the duration of the runs that this command did itself, from which the report shows the
-/// speed. If the user named a `battery`, the replay commands name it too.
+/// The runs that a command has done itself. A log does not have their times.
+pub(crate) struct OwnRuns<'a> {
+    pub(crate) count: u64,
+    pub(crate) wall: Duration,
+    pub(crate) times: &'a Times,
+}
+
+/// The whole report: rates, groups of failures, notes, and the number of runs. If the user named a `battery`, the replay commands name it too.
 pub(crate) fn text(
     tally: &Tally,
     tests: &[String],
     head: &Head,
     battery: Option<&str>,
-    now: Option<(u64, Duration)>,
+    own: Option<&OwnRuns<'_>>,
 ) -> String {
-    let mut text = rates(tally, tests);
+    let mut text = rates(tally, tests, own.map(|it| it.times));
     text.push('\n');
     let groups = tally.groups();
     for (number, (verdict, signature, group)) in groups.iter().take(GROUPS_MAX).enumerate() {
@@ -41,10 +46,10 @@ pub(crate) fn text(
     let counts: Vec<String> = counts
         .map(|verdict| format!("{} {}", thousands(tally.count(verdict)), verdict.name()))
         .collect();
-    let speed = now.map_or(String::new(), |(made, wall)| {
-        let seconds = wall.as_secs_f64().max(1e-3);
-        let rate = made as f64 / seconds;
-        let seeds = made as f64 / tests.len() as f64;
+    let speed = own.map_or(String::new(), |own| {
+        let seconds = own.wall.as_secs_f64().max(1e-3);
+        let rate = own.count as f64 / seconds;
+        let seeds = own.count as f64 / tests.len() as f64;
         let a_minute = seeds * 60.0 / seconds;
         format!(
             "; {rate:.0} runs a second, {a_minute:.0} seeds of all tests a minute; {seconds:.2} s"
@@ -60,9 +65,10 @@ pub(crate) fn text(
     text
 }
 
-fn rates(tally: &Tally, tests: &[String]) -> String {
+fn rates(tally: &Tally, tests: &[String], times: Option<&Times>) -> String {
     let head = ["test", "runs", "failed", "rate", "at most (95 %)", "undecided"];
-    let mut rows = vec![head.map(str::to_owned).to_vec()];
+    let head = head.into_iter().chain(times.map(|_| "time of a seed"));
+    let mut rows = vec![head.map(str::to_owned).collect()];
     let mut row = |name: &str, names: &[&str]| {
         let Counts { counted, failed, undecided } = tally.together(names);
         let rate =
@@ -70,7 +76,12 @@ fn rates(tally: &Tally, tests: &[String]) -> String {
         let bound = percent(upper_bound(failed, counted));
         let counted = thousands(counted);
         let failed = thousands(failed);
-        rows.push(vec![name.to_owned(), counted, failed, rate, bound, thousands(undecided)]);
+        let mut cells = vec![name.to_owned(), counted, failed, rate, bound, thousands(undecided)];
+        cells.extend(times.map(|times| {
+            let seconds: Option<f64> = names.iter().map(|name| times.mean_s(name)).sum();
+            seconds.map_or("-".to_owned(), |seconds| format!("{seconds:.3} s"))
+        }));
+        rows.push(cells);
     };
     let tests: Vec<&str> = tests.iter().map(String::as_str).collect();
     tests.iter().for_each(|test| row(test, &[test]));
@@ -103,7 +114,7 @@ fn group_text(signature: &str, group: &Group, battery: Option<&str>) -> String {
 }
 
 /// Formats a share as a percentage with two significant digits: `0.030 %`.
-fn percent(share: f64) -> String {
+pub(crate) fn percent(share: f64) -> String {
     let percent = 100.0 * share;
     if percent <= 0.0 {
         return "0 %".to_owned();

@@ -1,5 +1,45 @@
 //! Bounds for failure rates. They are exact, also for small counts.
 
+use std::fmt;
+use std::str::FromStr;
+
+/// A failure rate between 0 and 1, as the user has written it.
+#[derive(Clone, Debug)]
+pub(crate) struct Rate {
+    share: f64,
+    text: String,
+}
+
+impl Rate {
+    /// The least number of runs without a failure whose [`upper_bound`] is at most this rate.
+    pub(crate) fn runs_to_exclude(&self) -> u64 {
+        (SELDOM.ln() / (-self.share).ln_1p()).ceil() as u64
+    }
+}
+
+impl FromStr for Rate {
+    type Err = &'static str;
+
+    fn from_str(text: &str) -> Result<Self, Self::Err> {
+        let number = |text: &str| text.trim().parse::<f64>().unwrap_or(f64::NAN);
+        let share = match (text.split_once('/'), text.strip_suffix('%')) {
+            (Some((failed, runs)), _) => number(failed) / number(runs),
+            (None, Some(percent)) => number(percent) / 100.0,
+            (None, None) => number(text),
+        };
+        if share > 0.0 && share < 1.0 {
+            return Ok(Rate { share, text: text.trim().to_owned() });
+        }
+        Err("a rate is between 0 and 1, for example `1/300`, `0.5%` or `0.002`")
+    }
+}
+
+impl fmt::Display for Rate {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(&self.text)
+    }
+}
+
 /// The upper end of the one-sided 95 % confidence interval of a failure rate (Clopper and Pearson,
 /// Biometrika 26, 1934). If the rate were higher, fewer than one in twenty such experiments would
 /// have so few failures. Returns 1 if there were no runs.
@@ -86,6 +126,18 @@ mod tests {
         assert_near(upper_bound(0, 59), 0.0495, 1e-3);
         assert_near(upper_bound(1, 10), 0.394_163, 1e-5);
         assert_near(upper_bound(5, 100), 0.102_253, 1e-5);
+    }
+
+    #[test]
+    fn a_rate_needs_just_enough_runs_to_exclude_it() {
+        for (text, share) in [("1/300", 1.0 / 300.0), ("0.5%", 0.005), ("5 %", 0.05), ("0.5", 0.5)]
+        {
+            let runs = text.parse::<Rate>().expect(text).runs_to_exclude();
+            assert!(upper_bound(0, runs) <= share && upper_bound(0, runs - 1) > share, "{text}");
+        }
+        for refused in ["", "0", "1", "300", "1/0", "0/5", "-1/3", "100%", "nan", "1 in 300"] {
+            assert!(refused.parse::<Rate>().is_err(), "`{refused}` is no rate");
+        }
     }
 
     #[test]

@@ -30,6 +30,7 @@ mod status;
 mod tally;
 mod term;
 mod test_report;
+mod times;
 mod workplace;
 
 pub(crate) use causes::{Cause, Cost};
@@ -43,6 +44,7 @@ pub(crate) use report::{PartReport, Report, worst_code};
 pub(crate) use reports::{PICTURES, SOURCES, report, reports};
 pub(crate) use score::{Passes, Score};
 pub(crate) use status::Status;
-pub(crate) use tally::{Counts, Group, Tally};
+pub(crate) use tally::{Counts, Group, Tally, is_same_group};
 pub(crate) use test_report::TestReport;
+pub(crate) use times::Times;
 pub(crate) use workplace::Workplace;

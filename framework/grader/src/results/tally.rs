@@ -40,6 +40,8 @@ impl Group {
 pub(crate) struct Tally {
     tests: BTreeMap<String, BTreeMap<Verdict, SeedSet>>,
     groups: BTreeMap<(Verdict, GroupKey), Group>,
+    /// The failure of each test with the lowest seed; those whose files were kept come first.
+    examples: BTreeMap<String, LoggedRun>,
     /// The latest undecided run of each test and seed. It counts until another run decides that seed.
     undecided: BTreeMap<(String, u64), LoggedRun>,
 }
@@ -76,6 +78,12 @@ impl Tally {
                 .or_default()
                 .add(logged);
         }
+        let order = |it: &LoggedRun| (it.kept.is_none(), it.run.seed);
+        if run.verdict.is_failure()
+            && self.examples.get(test).is_none_or(|it| order(logged) < order(it))
+        {
+            self.examples.insert(test.clone(), logged.clone());
+        }
         if !run.verdict.counts() {
             self.undecided.insert((test.clone(), run.seed), logged.clone());
         }
@@ -89,6 +97,11 @@ impl Tally {
     pub(crate) fn is_decided(&self, test: &str, seed: u64) -> bool {
         let mut runs = self.tests.get(test).into_iter().flatten();
         runs.any(|(verdict, seeds)| verdict.counts() && seeds.contains(seed))
+    }
+
+    /// A failed run of `test`.
+    pub(crate) fn example(&self, test: &str) -> Option<&RunReport> {
+        self.examples.get(test).map(|it| &it.run)
     }
 
     fn still_undecided(&self) -> impl Iterator<Item = &LoggedRun> {
@@ -140,9 +153,9 @@ impl Tally {
 
     /// The counts for these tests together. A seed fails if any of the tests fails with it, and it
     /// counts as soon as all of them are decided.
-    pub(crate) fn together(&self, tests: &[&str]) -> Counts {
+    pub(crate) fn together(&self, tests: &[impl AsRef<str>]) -> Counts {
         let none = BTreeMap::new();
-        let runs = || tests.iter().map(|test| self.tests.get(*test).unwrap_or(&none));
+        let runs = || tests.iter().map(|test| self.tests.get(test.as_ref()).unwrap_or(&none));
         let any = |is: fn(Verdict) -> bool| {
             let mut any = SeedSet::default();
             runs().for_each(|runs| any.join(&union(runs, is)));
@@ -157,6 +170,11 @@ impl Tally {
             undecided: undecided.count() - undecided.common(&decided).count(),
         }
     }
+}
+
+/// Whether two runs that did not pass are counted together.
+pub(crate) fn is_same_group(one: &RunReport, other: &RunReport) -> bool {
+    one.verdict == other.verdict && GroupKey::new(&one.failure()) == GroupKey::new(&other.failure())
 }
 
 /// The seeds that have a run whose verdict satisfies `is`.

@@ -45,7 +45,9 @@ impl<'a> Code<'a> {
         isolation: &'a IsolationArgs,
     ) -> Self {
         let is_path = |word: &String| word.contains(['/', '.']);
-        let exists = |word: &String| words.len() > 1 && Path::new(word).exists();
+        // `stress 2A 2B` may run next to a folder `2A` with results.
+        let is_part = |word: &String| matches!(word.as_bytes(), [b'0'..=b'9', b'A'..=b'Z']);
+        let exists = |word: &String| words.len() > 1 && !is_part(word) && Path::new(word).exists();
         let path_at = words.iter().position(is_path).or_else(|| words.iter().position(exists));
         let submission = path_at.map(|at| Path::new(&words[at]));
         let others = words.iter().enumerate().filter(|(at, _)| Some(*at) != path_at);

@@ -363,6 +363,9 @@ impl Cli {
             // tests.
             None if self.grade.out.is_some() => self.grade.battery.place.find_framework(),
             None => self.grade.battery.find_working_tree(),
+            Some(Command::Stress(args)) if args.code().submission.is_some() => {
+                args.battery.place.find_framework()
+            }
             Some(Command::Stress(args)) => args.battery.find_working_tree(),
             Some(Command::Replay(args)) if args.code().submission.is_some() => {
                 args.battery.place.find_framework()

@@ -8,6 +8,8 @@ use clap::{Args, ValueEnum};
 use lab_record::ClockKind;
 
 use super::BatteryArgs;
+use super::code::{Code, IsolationArgs};
+use crate::reports::statistics::Rate;
 use crate::run::shard::Shard;
 
 /// Repeats tests over seeds, in parallel, and prints how often they fail.
@@ -17,15 +19,16 @@ use crate::run::shard::Shard;
 #[derive(Debug, Args)]
 pub(crate) struct StressArgs {
     /// The tests to repeat: parts (`2A`), tests (`2A::initial_election`) or tests without their
-    /// part. Without arguments, all tests of the points file
-    #[arg(value_name = "PART|TEST")]
-    pub(crate) selection: Vec<String>,
+    /// part. Without any, all tests of the points file. One argument may be a submission or its folder of
+    /// results, whose code then runs in the sandbox
+    #[arg(value_name = "PART|TEST|SUBMISSION")]
+    words: Vec<String>,
 
     /// The clock to run under. Every run has a process of its own
     #[arg(long, value_name = "CLOCK", default_value = "virtual")]
     pub(crate) clock: ClockKind,
 
-    /// Seeds per test [default: 1000; no limit with --duration, --until-fail or --max-failures]
+    /// Seeds per test [default: 1000; no limit with --below, --duration, --until-fail or --max-failures]
     #[arg(long, value_name = "N")]
     pub(crate) runs: Option<NonZeroU64>,
 
@@ -40,6 +43,11 @@ pub(crate) struct StressArgs {
     /// How many runs happen at once [default: one per core; under the real clock, six]
     #[arg(long, value_name = "N")]
     pub(crate) jobs: Option<NonZeroUsize>,
+
+    /// Stop when enough seeds have passed to exclude this failure rate with 95 % confidence, or at the
+    /// first failure: `1/300`, `0.5%`
+    #[arg(long, value_name = "RATE", conflicts_with = "max_failures")]
+    pub(crate) below: Option<Rate>,
 
     /// Stop at the first failure
     #[arg(long, conflicts_with = "max_failures")]
@@ -84,7 +92,16 @@ pub(crate) struct StressArgs {
     pub(crate) situations: bool,
 
     #[command(flatten)]
+    isolation: IsolationArgs,
+
+    #[command(flatten)]
     pub(crate) battery: BatteryArgs,
+}
+
+impl StressArgs {
+    pub(crate) fn code(&self) -> Code<'_> {
+        Code::new(&self.words, &self.battery, &self.isolation)
+    }
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]

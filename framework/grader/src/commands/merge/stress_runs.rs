@@ -7,8 +7,8 @@ use crate::commands::stress::worst_code;
 use crate::error::GradeError;
 use crate::exit_code;
 use crate::lab::points::Grading;
-use crate::reports::rates;
-use crate::results::{self, Entry, Head, Log, Tally};
+use crate::reports::{files, junit, rates};
+use crate::results::{self, Entry, Head, Log, Tally, Times};
 use crate::support::files::copy;
 use crate::support::print;
 
@@ -36,6 +36,8 @@ pub(super) fn merge_stress_runs(args: &MergeArgs) -> Result<u8, GradeError> {
     }
     if let Some(out) = &args.out {
         write_stress_runs(&args.results, out, head.clone())?;
+        let document = junit::stress_document(&all, &tests, &Times::default());
+        files::write_text(&document, &out.join(junit::FILE))?;
     }
     print::out(rates::text(&all, &tests, &head, None, None));
     Ok(worst_code(&all))

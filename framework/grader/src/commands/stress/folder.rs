@@ -9,7 +9,7 @@ use lab_record::ClockKind;
 use crate::commands::cli::StressArgs;
 use crate::error::GradeError;
 use crate::results::ledger::Lock;
-use crate::results::{self, Entry, Head, Log, Reaches, Tally};
+use crate::results::{self, Entry, Head, Log, Reaches, Tally, Times, is_same_group};
 use crate::run::plan::Run;
 use crate::run::report::RunReport;
 use crate::run::runner::FinishedRun;
@@ -23,6 +23,7 @@ pub(super) struct Results {
     pub(super) log: Log,
     pub(super) tally: Tally,
     pub(super) reaches: Reaches,
+    pub(super) times: Times,
     /// How many failures of each kind keep all their files.
     keep: u64,
     _locks: Vec<Lock>,
@@ -50,28 +51,42 @@ impl Results {
             Log::begin(&folder, head.clone())?
         };
         ignore_in_git(&folder)?;
-        Ok(Results { log, tally, reaches: Reaches::new(), keep: args.keep, _locks: locks })
+        Ok(Results {
+            log,
+            tally,
+            reaches: Reaches::new(),
+            times: Times::default(),
+            keep: args.keep,
+            _locks: locks,
+        })
     }
 
-    /// Logs and counts one run. To keep the output of a failure under the virtual clock, it repeats
-    /// the run with `again`.
+    /// Logs and counts one run. To keep the output and the trail of a failure under the virtual clock,
+    /// it repeats the run with `again`.
     pub(super) fn take(
         &mut self,
         finished: FinishedRun,
         again: impl Fn(&Run) -> Option<FinishedRun>,
     ) -> Result<(), GradeError> {
-        let run = &finished.report;
-        if let Some(coverage) = &finished.coverage {
-            self.reaches.entry(run.test.clone()).or_default().add(coverage, finished.cpu);
+        let FinishedRun { report: mut run, mut output, coverage, cpu, .. } = finished;
+        self.times.add(&run);
+        if let Some(coverage) = &coverage {
+            self.reaches.entry(run.test.clone()).or_default().add(coverage, cpu);
         }
-        let is_kept = run.verdict != Verdict::Pass && self.tally.count_like(run) < self.keep;
-        let output = match run.clock {
-            ClockKind::Virtual if is_kept => again(&run.run()).map(|run| run.output),
-            _ => None,
-        };
-        let output = output.unwrap_or(finished.output);
-        let kept = is_kept.then(|| self.keep(run, &output)).transpose()?;
-        let entry = Entry::from_run(finished.report, kept);
+        let is_kept = run.verdict != Verdict::Pass && self.tally.count_like(&run) < self.keep;
+        if is_kept
+            && run.clock == ClockKind::Virtual
+            && let Some(repeated) = again(&run.run())
+        {
+            output = repeated.output;
+            // Only a failure of the same group may stand for this one, or the counts would change.
+            if repeated.report.event_hash == run.event_hash && is_same_group(&repeated.report, &run)
+            {
+                run.replace_failure(repeated.report.failure().into_owned());
+            }
+        }
+        let kept = is_kept.then(|| self.keep(&run, &output)).transpose()?;
+        let entry = Entry::from_run(run, kept);
         self.tally.add(&entry);
         self.log.add(entry)
     }
