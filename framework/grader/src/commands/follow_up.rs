@@ -4,11 +4,12 @@
 use std::path::Path;
 
 use lab_picture::Picture;
-use lab_record::{ClockKind, LastFailures};
+use lab_record::{ClockKind, LastFailure, LastFailures};
 use lab_report::{Failure, Note, distinct_warnings};
 
 use crate::reports::files;
 use crate::run::picture::NoPicture;
+use crate::run::plan::Run;
 use crate::run::report::{PictureLink, RunReport};
 use crate::run::runner::Runner;
 use crate::run::verdict::{Verdict, clean};
@@ -19,7 +20,7 @@ pub(crate) struct FollowUp<'a> {
     battery: &'a Path,
     /// `None` if the user names the battery.
     sources: Option<Sources>,
-    pub(crate) last: LastFailures,
+    last: LastFailures,
 }
 
 impl<'a> FollowUp<'a> {
@@ -40,6 +41,15 @@ impl<'a> FollowUp<'a> {
     /// Records the verdict of `run` for `--failed`.
     pub(crate) fn remember(&self, run: &RunReport) {
         self.last.add(&run.test, run.clock, run.seed, run.verdict);
+    }
+
+    /// The runs in which these `tests` failed when they last ran.
+    pub(crate) fn last_failed(&self, tests: &[String]) -> Vec<Run> {
+        let run = |test: &String| {
+            let LastFailure { clock, seed } = self.last.get(test)?;
+            Some(Run { test: test.clone(), clock, seed })
+        };
+        tests.iter().filter_map(run).collect()
     }
 
     /// The failed run with its trail and its picture.

@@ -16,3 +16,4 @@ mod one_submission;
 pub(crate) mod replay;
 pub(crate) mod session;
 pub(crate) mod stress;
+mod watch;

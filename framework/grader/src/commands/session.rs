@@ -18,6 +18,7 @@ use crate::commands::merge;
 use crate::commands::mutants;
 use crate::commands::replay;
 use crate::commands::stress;
+use crate::commands::watch;
 use crate::course::undo;
 use crate::error::GradeError;
 use crate::exit_code;
@@ -65,7 +66,7 @@ pub(crate) fn run() -> u8 {
 fn words() -> Vec<OsString> {
     let mut words: Vec<OsString> = std::env::args_os().collect();
     let has_out = words.iter().any(|word| word.as_encoded_bytes().starts_with(b"--out"));
-    let without_out = ["decide", "explain", "go", "gradescope"];
+    let without_out = ["decide", "explain", "go", "gradescope", "watch"];
     if has_out && words.get(1).is_some_and(|word| without_out.iter().any(|it| word == it)) {
         words[1] = PathBuf::from(".").join(&words[1]).into();
     }
@@ -77,6 +78,7 @@ fn call(mut cli: Cli) -> Result<u8, GradeError> {
     cli.find_workspace()?;
     match cli.command {
         None => grade::grade(&cli.grade),
+        Some(Command::Watch(args)) => watch::watch(&args),
         Some(Command::Explain(args)) => explain::explain(&args),
         Some(Command::Stress(args)) => stress::stress(&args),
         Some(Command::Merge(args)) => merge::merge(&args),

@@ -3,10 +3,30 @@
 use std::sync::atomic::{AtomicBool, Ordering};
 
 static INTERRUPTED: AtomicBool = AtomicBool::new(false);
+static CANCELLED: AtomicBool = AtomicBool::new(false);
 
-/// Whether the user has asked the grading to end.
+/// Whether the present runs must end: because of a signal, or because they are [cancelled](cancel).
 pub(crate) fn interrupted() -> bool {
+    must_exit() || CANCELLED.load(Ordering::Relaxed)
+}
+
+/// Whether the user has asked the command to end.
+pub(crate) fn must_exit() -> bool {
     INTERRUPTED.load(Ordering::Relaxed)
+}
+
+/// Has the effect of Ctrl-C.
+pub(crate) fn exit() {
+    INTERRUPTED.store(true, Ordering::Relaxed);
+}
+
+/// Ends the present runs, and starts no others until [`resume`].
+pub(crate) fn cancel() {
+    CANCELLED.store(true, Ordering::Relaxed);
+}
+
+pub(crate) fn resume() {
+    CANCELLED.store(false, Ordering::Relaxed);
 }
 
 /// From now on SIGINT, SIGTERM and SIGHUP only set [`interrupted`]. Children start with the default

@@ -25,6 +25,8 @@ fn grade_sh_prints_the_same_help() {
     let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("../..");
     for command in [
         "grade",
+        "watch",
+        "explain",
         "stress",
         "merge",
         "mutants",

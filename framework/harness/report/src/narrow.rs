@@ -36,6 +36,13 @@ impl Excerpt {
         ranked.len()
     }
 
+    /// Omits the least useful line, unless only a few are left. Returns whether it did.
+    pub fn leave_out_a_line(&mut self) -> bool {
+        const LINES_MIN: usize = 3;
+        let count = self.shown().count();
+        count > LINES_MIN && self.narrow(count - 1) < count
+    }
+
     /// The numbers of the shown lines that do something, or have a mark.
     pub(crate) fn statements(&self) -> Vec<usize> {
         self.shown().filter(|it| self.is_marked(*it) || is_statement(self.line(*it))).collect()

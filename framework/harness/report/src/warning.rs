@@ -13,10 +13,7 @@ pub fn distinct_warnings<Run>(
 ) -> Vec<(Run, Note)> {
     let mut known: BTreeSet<String> =
         failures.iter().filter_map(|it| it.violation().map(str::to_owned)).collect();
-    let is_new = |(_, note): &(Run, Note)| {
-        note.is_warning()
-            && known.insert(note.violation().map_or_else(|| note.gist(), str::to_owned))
-    };
+    let is_new = |(_, note): &(Run, Note)| note.is_warning() && known.insert(note.subject());
     notes.into_iter().filter(is_new).collect()
 }
 
@@ -24,6 +21,11 @@ impl Note {
     /// Whether it is about a likely bug.
     pub fn is_warning(&self) -> bool {
         matches!(self, Self::Warning { .. } | Self::Runtime { .. })
+    }
+
+    /// A text that is the same for all warnings of one kind.
+    pub fn subject(&self) -> String {
+        self.violation().map_or_else(|| self.gist(), str::to_owned)
     }
 
     /// The name of its violation. A run can be told to fail for that, and then has a trail.

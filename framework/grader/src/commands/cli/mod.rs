@@ -10,6 +10,7 @@ mod replay;
 mod stress;
 
 use std::ffi::OsString;
+use std::num::NonZeroUsize;
 use std::path::PathBuf;
 
 use clap::{Args, Parser, Subcommand};
@@ -53,6 +54,7 @@ pub(crate) struct Cli {
 /// The commands other than grading.
 #[derive(Debug, Subcommand)]
 pub(crate) enum Command {
+    Watch(WatchArgs),
     Explain(ExplainArgs),
     Stress(StressArgs),
     Merge(MergeArgs),
@@ -64,6 +66,25 @@ pub(crate) enum Command {
     Undo(UndoArgs),
     History(HistoryArgs),
     Go(GoArgs),
+}
+
+/// Tests your code on each save, and shows what to do next.
+///
+/// It first repeats the tests that failed, with their seeds, and then runs the rest of the part. While
+/// everything passes, it keeps trying new seeds. Ctrl-C ends it.
+#[derive(Debug, Args)]
+pub(crate) struct WatchArgs {
+    /// The tests to run: parts (`2A`), tests (`2A::initial_election`) or tests without their part.
+    /// Without arguments, all parts up to the first one that does not pass
+    #[arg(value_name = "PART|TEST")]
+    pub(crate) selection: Vec<String>,
+
+    /// How many runs happen at once [default: one per core]
+    #[arg(long, value_name = "N")]
+    pub(crate) jobs: Option<NonZeroUsize>,
+
+    #[command(flatten)]
+    pub(crate) battery: BatteryArgs,
 }
 
 /// Prints a rule, with the bugs that usually violate it.
@@ -371,6 +392,7 @@ impl Cli {
                 args.battery.place.find_framework()
             }
             Some(Command::Replay(args)) => args.battery.find_working_tree(),
+            Some(Command::Watch(args)) => args.battery.find_working_tree(),
             Some(Command::Explain(args)) => args.place.find_framework(),
             Some(Command::Merge(args)) => args.place.find_framework(),
             Some(Command::Mutants(args)) => args.place.find_framework(),

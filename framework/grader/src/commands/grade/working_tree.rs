@@ -2,7 +2,6 @@
 
 use std::sync::Arc;
 
-use lab_record::{LastFailure, LastFailures};
 use lab_report::after_one_seed;
 
 use super::runs::make_runs;
@@ -14,7 +13,7 @@ use crate::exit_code;
 use crate::reports::terminal::{self, Ending};
 use crate::reports::{autolab, files};
 use crate::results::{self, Report};
-use crate::run::plan::{ClockChoice, Run};
+use crate::run::plan::ClockChoice;
 use crate::run::runner::Runner;
 use crate::run::seeds::Seeds;
 use crate::run::selection::select;
@@ -39,8 +38,12 @@ pub(super) fn grade(args: &GradeArgs) -> Result<u8, GradeError> {
     let sources = args.battery.sources(&plan.tests);
     let follow_up = FollowUp::new(&runner, &battery, workspace, sources.clone());
 
-    let failed = args.failed.then(|| last_failed(&plan.tests, &follow_up.last)).transpose()?;
+    let failed = args.failed.then(|| follow_up.last_failed(&plan.tests));
     if let Some(runs) = &failed {
+        if runs.is_empty() {
+            let why = "none of these tests failed when it last ran".to_owned();
+            return Err(GradeError::Nothing { why, instead: "the same command without --failed" });
+        }
         plan.tests = runs.iter().map(|run| run.test.clone()).collect();
     }
     let name = if runner.is_extended { "extended reference" } else { "working tree" };
@@ -71,20 +74,6 @@ pub(super) fn grade(args: &GradeArgs) -> Result<u8, GradeError> {
         say!("{}", autolab::line(&report));
     }
     Ok(report.exit_code)
-}
-
-/// The runs in which these `tests` failed when they last ran.
-fn last_failed(tests: &[String], last: &LastFailures) -> Result<Vec<Run>, GradeError> {
-    let run = |test: &String| {
-        let LastFailure { clock, seed } = last.get(test)?;
-        Some(Run { test: test.clone(), clock, seed })
-    };
-    let runs: Vec<Run> = tests.iter().filter_map(run).collect();
-    if runs.is_empty() {
-        let why = "none of these tests failed when it last ran".to_owned();
-        return Err(GradeError::Nothing { why, instead: "the same command without --failed" });
-    }
-    Ok(runs)
 }
 
 /// Remembers the verdicts, and explains the warnings and the first cause.
