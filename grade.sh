@@ -7,6 +7,7 @@ root=$(cd "$(dirname "$0")" && pwd) || exit 120
 
 # Help needs no build: its texts are in files, and a test compares them with the grader's own.
 help=$root/framework/grader/help
+[ "$# $1" != "1 -h" ] || [ -e "$root/handout/workspace.toml" ] || exec cat "$help/student.txt"
 case "$# $1 $2" in
 "1 --help "* | "1 -h "*) exec cat "$help/grade.txt" ;;
 "2 "*" --help" | "2 "*" -h") [ -f "$help/$1.txt" ] && exec cat "$help/$1.txt" ;;

@@ -5,6 +5,7 @@ use std::path::PathBuf;
 
 use clap::error::ErrorKind;
 use clap::{CommandFactory, FromArgMatches};
+use lab_report::places::is_project;
 
 use crate::commands::cli::{Cli, Command};
 use crate::commands::decide;
@@ -25,16 +26,26 @@ use crate::exit_code;
 use crate::lab::installed;
 use crate::lab::version;
 use crate::support::interrupt;
-use crate::support::print::{remark, say};
+use crate::support::print::{self, remark, say};
 
 /// With this flag and a folder, `grade.sh` asks an installed program whether it can skip its own build.
 const HAS_SOURCES_OF: &str = "--has-sources-of";
+
+/// The text of `-h` in a hand-out.
+const STUDENT_HELP: &str = include_str!("../../help/student.txt");
 
 pub(crate) fn run() -> u8 {
     if let [_, flag, workspace] = &words()[..]
         && flag == HAS_SOURCES_OF
     {
         say!("{}", if installed::has_sources_of(workspace.as_ref()) { "yes" } else { "no" });
+        return exit_code::ALL_PASSED;
+    }
+    if let [_, flag] = &words()[..]
+        && flag == "-h"
+        && installed::lab_around_here().is_some_and(|lab| !is_project(&lab))
+    {
+        print::out(STUDENT_HELP.replace("./grade.sh", installed::command()));
         return exit_code::ALL_PASSED;
     }
     let matches = Cli::command().bin_name(installed::command()).try_get_matches_from(words());
