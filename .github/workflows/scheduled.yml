@@ -21,6 +21,17 @@ jobs:
           cache-key: validate
       - run: cargo xtask validate --fresh ${{ matrix.shard }}
 
+  # Students have the newest cargo, whose own lints may warn about a hand-out.
+  newest-cargo:
+    runs-on: ubuntu-latest
+    steps:
+      - uses: actions/checkout@v5
+      - uses: ./.github/actions/prepare
+        with:
+          cache-key: newest-cargo
+          toolchain: stable
+      - run: env -u CARGO_INCREMENTAL .ci/run solutions::cargo
+
   long:
     strategy:
       fail-fast: false

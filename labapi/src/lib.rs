@@ -31,6 +31,9 @@
 
 #![forbid(unsafe_code)]
 
+// Cargo warns about a dependency that no code names.
+use lab_features as _;
+
 mod apply_msg;
 mod config;
 mod ctrler;

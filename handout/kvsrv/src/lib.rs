@@ -15,6 +15,9 @@
 // The skeleton has code that is not used yet. Remove this line when part 1B passes.
 #![allow(dead_code)]
 
+// You may use these crates. Without this line, cargo would warn until you do.
+use {::log as _, labgob as _};
+
 mod clerk;
 mod lock;
 mod rpc;

@@ -1,5 +1,6 @@
 //! A hand-out shows a student only the files that matter for the work.
 
+use std::collections::BTreeSet;
 use std::fs;
 use std::path::Path;
 use std::process::Command;
@@ -159,4 +160,22 @@ fn the_dev_container_has_the_compiler_of_ci() {
     let image = read("handout/.devcontainer/Dockerfile");
     let version = &version.captures(&image).expect("a pinned compiler")[1];
     assert!(read(".github/actions/prepare/action.yml").contains(&format!("default: {version}\n")));
+}
+
+/// Cargo warns about an unused one in every command.
+#[test]
+fn the_workspace_has_exactly_the_dependencies_that_its_members_use() {
+    for parts in [&["2A"][..], &[]] {
+        let folder = hand_out(parts);
+        let read = |path: &str| fs::read_to_string(folder.path().join(path)).expect(path);
+        let root: toml::Table = read("Cargo.toml").parse().expect("TOML");
+        let shared = root["workspace"]["dependencies"].as_table().expect("a table");
+        let inherited = Regex::new(r"(?m)^([\w-]+)(\.| = \{ )workspace = true").expect("a pattern");
+        let mut used = BTreeSet::new();
+        for path in files(folder.path()).iter().filter(|path| path.ends_with("/Cargo.toml")) {
+            used.extend(inherited.captures_iter(&read(path)).map(|found| found[1].to_owned()));
+        }
+        used.retain(|name| root["workspace"]["package"].get(name).is_none());
+        assert_eq!(BTreeSet::from_iter(shared.keys().cloned()), used, "{parts:?}");
+    }
 }

@@ -8,6 +8,9 @@
 
 #![forbid(unsafe_code)]
 
+// Cargo warns about a dependency that no code names.
+use lab_features as _;
+
 mod callees;
 mod cause;
 mod change;

@@ -97,6 +97,7 @@ pub(super) fn write(project: &Path, folder: &Path, stage: &Stage) -> Result<usiz
     readme::fill_in(folder, &grading, stage.is_whole)?;
     write_bytes(common_bugs.as_bytes(), &folder.join(GUIDE_FILE))?;
     unused::remove_from(folder, &unused)?;
+    manifests::remove_unused_dependencies(folder)?;
     keep_originals(folder)?;
     for path in added {
         let to = folder.join(&path);

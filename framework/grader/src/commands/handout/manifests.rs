@@ -1,5 +1,6 @@
 //! Turns the project's manifests into those of a hand-out. They keep their comments and their layout.
 
+use std::collections::BTreeSet;
 use std::fs;
 use std::path::Path;
 
@@ -7,7 +8,7 @@ use toml_edit::{Array, DocumentMut, Item, table, value};
 
 use crate::error::GradeError;
 use crate::lab::student_crates;
-use crate::support::files::write_bytes;
+use crate::support::files::{files_below, write_bytes};
 
 pub(super) const NAME: &str = "Cargo.toml";
 /// The package with the battery.
@@ -54,6 +55,34 @@ pub(super) fn remove_members(folder: &Path, crates: &[&str]) -> Result<(), Grade
             remove_keys(profile.as_table_like_mut().and_then(|it| it.get_mut("package")));
         }
     })
+}
+
+/// Takes the dependencies that no member uses out of the root manifest in `folder`. Cargo would warn
+/// about each of them in every command.
+pub(super) fn remove_unused_dependencies(folder: &Path) -> Result<(), GradeError> {
+    let mut used = BTreeSet::new();
+    for file in files_below(folder).map_err(GradeError::not_written(folder))? {
+        if file.ends_with(NAME) && file != folder.join(NAME) {
+            used.extend(dependencies(&read(&file)?));
+        }
+    }
+    edit(&folder.join(NAME), |manifest| {
+        if let Some(shared) =
+            manifest["workspace"].get_mut("dependencies").and_then(Item::as_table_mut)
+        {
+            shared.retain(|name, _| used.contains(name));
+        }
+    })
+}
+
+/// The names of a package's dependencies of all kinds, for all platforms.
+fn dependencies(manifest: &DocumentMut) -> Vec<String> {
+    let targets = manifest.get("target").and_then(Item::as_table_like);
+    let targets = targets.into_iter().flat_map(|it| it.iter()).map(|(_, target)| target);
+    let kinds = ["dependencies", "dev-dependencies", "build-dependencies"];
+    let places = targets.chain([manifest.as_item()]);
+    let tables = places.flat_map(|place| kinds.map(|kind| place.get(kind)?.as_table_like()));
+    tables.flatten().flat_map(|table| table.iter()).map(|(name, _)| name.to_owned()).collect()
 }
 
 /// Makes the battery's package in `folder` build only these `crates`, and lab 5 if `has_lab_5` is
