@@ -5,13 +5,13 @@ use std::path::Path;
 
 use lab_picture::Picture;
 use lab_record::{ClockKind, LastFailure, LastFailures};
-use lab_report::{Failure, Note, distinct_warnings};
+use lab_report::{Failure, Note, distinct_warnings, worth_tracing};
 
 use crate::reports::files;
 use crate::run::picture::NoPicture;
 use crate::run::plan::Run;
 use crate::run::report::{PictureLink, RunReport};
-use crate::run::runner::Runner;
+use crate::run::runner::{Purpose, Runner};
 use crate::run::verdict::{Verdict, clean};
 use crate::students::intake::Sources;
 
@@ -50,6 +50,21 @@ impl<'a> FollowUp<'a> {
             Some(Run { test: test.clone(), clock, seed })
         };
         tests.iter().filter_map(run).collect()
+    }
+
+    /// Of the `examples` of all causes, returns those that a replay has told more about. With them in
+    /// place of the old runs, two causes may turn out to be one.
+    pub(crate) fn trace(&self, examples: &[&RunReport]) -> Vec<RunReport> {
+        let failures = Vec::from_iter(examples.iter().map(|run| run.failure()));
+        let examples = examples.iter().copied().zip(failures.iter().map(AsRef::as_ref));
+        let with_line = |run: &RunReport| {
+            let traced = self.runner.make_alone(self.battery, &run.run(), Purpose::Verdict)?.report;
+            let wrong_write = traced.failure().wrong_write.clone();
+            let mut run = run.clone();
+            run.replace_failure(Failure { wrong_write, ..run.failure().into_owned() });
+            Some(run)
+        };
+        worth_tracing(examples.collect()).into_iter().filter_map(with_line).collect()
     }
 
     /// The failed run with its trail and its picture.

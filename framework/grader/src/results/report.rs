@@ -311,6 +311,14 @@ impl Report {
         )
     }
 
+    /// Gives a run of this report the failure that `other`, a copy of it, has now.
+    pub(crate) fn replace_failure(&mut self, other: &RunReport) {
+        let Some(test) = self.test(&other.test) else { return };
+        if let Some(run) = test.runs.iter_mut().find(|it| it.run() == other.run()) {
+            run.replace_failure(other.failure().into_owned());
+        }
+    }
+
     /// Adds the picture of a failed run.
     pub(crate) fn add_picture(&mut self, run: &Run, picture: PictureLink) {
         let Some(test) = self.test(&run.test) else { return };

@@ -59,7 +59,29 @@ pub fn causes<R: Ord>(failures: &[&Failure], rank: impl Fn(usize) -> R) -> Vec<C
             None => found.push((group, Vec::new())),
         }
     }
-    found.iter().map(|(first, below)| Cause::new(first, below, failures, &rank)).collect()
+    // Two causes are one if the state has become wrong at the same line in both examples.
+    let mut joined: Vec<(Option<&str>, &Group<'_>, Vec<&Group<'_>>)> = Vec::new();
+    for (first, below) in found {
+        let example = Cause::new(first, &below, failures, &rank).example;
+        let line = failures[example].wrong_write.as_deref();
+        match joined.iter_mut().find(|(known, ..)| line.is_some() && *known == line) {
+            Some((.., all)) => all.extend(std::iter::once(first).chain(below)),
+            None => joined.push((line, first, below)),
+        }
+    }
+    joined.iter().map(|(_, first, below)| Cause::new(first, below, failures, &rank)).collect()
+}
+
+/// Of the `examples` of all causes, those whose trails are worth a replay: they may show that two causes
+/// are one. The caller copies the `wrong_write` of each replay, and looks for the causes again.
+pub fn worth_tracing<Run>(examples: Vec<(Run, &Failure)>) -> Vec<Run> {
+    const STEPS_MAX: u64 = 100_000;
+    let is_quick = |it: &Failure| it.is_brief && !it.is_unwritten() && it.step_count <= STEPS_MAX;
+    let quick = Vec::from_iter(examples.into_iter().filter(|(_, failure)| is_quick(failure)));
+    if quick.len() < 2 {
+        return Vec::new();
+    }
+    quick.into_iter().filter(|(_, it)| it.wrong_write.is_none()).map(|(run, _)| run).collect()
 }
 
 impl Cause {

@@ -40,13 +40,18 @@ pub(crate) fn groups<'a, R: Ord>(
             ),
             _ => Key::Symptom(symptom_of(failure), None),
         };
-        let key = failure.wrong_write.as_deref().map_or(guessed, Key::Write);
+        let key = wrong_write_of(failure).map_or(guessed, Key::Write);
         match keyed.iter_mut().find(|(known, _)| *known == key) {
             Some((_, places)) => places.push(place),
             None => keyed.push((key, vec![place])),
         }
     }
     keyed.into_iter().filter_map(|(_, places)| Group::new(places, failures, &rank)).collect()
+}
+
+/// Only the example of a brief cause can know this line, and it must stay in the group of the others.
+fn wrong_write_of(failure: &Failure) -> Option<&str> {
+    if failure.is_brief { None } else { failure.wrong_write.as_deref() }
 }
 
 /// The proven rule, or else the first guess if it has a strong reason or several weak ones.
@@ -175,7 +180,7 @@ impl<'a> Group<'a> {
             // The controller and the shard groups share the rules of lab 3, but no code.
             return false;
         }
-        if self.clearest.wrong_write.is_some() && clearer.clearest.wrong_write.is_some() {
+        if wrong_write_of(self.clearest).is_some() && wrong_write_of(clearer.clearest).is_some() {
             // The state has become wrong at two lines, so these are two bugs.
             return false;
         }

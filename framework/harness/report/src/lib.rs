@@ -35,7 +35,7 @@ mod verdict;
 mod warning;
 mod wrap;
 
-pub use cause::{Cause, Consequence, causes};
+pub use cause::{Cause, Consequence, causes, worth_tracing};
 pub use change::FieldChange;
 pub use ending::{CauseSummary, after_one_seed, list_causes, missing_code};
 pub use excerpt::Excerpt;

@@ -116,6 +116,25 @@ fn the_example_is_the_shortest_run_unless_only_a_longer_one_proves_a_rule() {
 }
 
 #[test]
+fn two_brief_causes_are_one_only_if_their_examples_went_wrong_at_one_line() {
+    let brief = |symptom, step_count, line: Option<&str>| Failure {
+        is_brief: true,
+        step_count,
+        wrong_write: line.map(str::to_owned),
+        ..failure(symptom, None, None, 0)
+    };
+    for (line, expected) in [("a.rs:1", &[&[0, 1, 2][..]][..]), ("a.rs:2", &[&[0, 1], &[2]])] {
+        let all = [
+            brief("hang", 10, Some("a.rs:1")),
+            brief("hang", 900, None),
+            brief("panic", 90, Some(line)),
+        ];
+        let found = causes(&all.each_ref(), |_| ());
+        assert_eq!(Vec::from_iter(found.iter().map(|it| &it.members[..])), expected);
+    }
+}
+
+#[test]
 fn two_proven_rules_are_two_causes_even_if_each_suspects_the_other() {
     let all = [
         failure_in("2B::a", Some("E5"), &["E5", "E7"]),

@@ -6,7 +6,7 @@ use std::collections::BTreeSet;
 use lab_record::ClockKind;
 use lab_report::{
     Cause, CauseSummary, DEFAULT_MINOR_CAP, Failure, Note, after_one_seed, causes, counted,
-    distinct_warnings, list_causes, missing_code, shared_caps,
+    distinct_warnings, list_causes, missing_code, shared_caps, worth_tracing,
 };
 use lab_rules::Breach;
 
@@ -80,11 +80,20 @@ impl Summary<'_> {
     }
 
     fn print_causes(&self) {
-        let (results, failures): (Vec<_>, Vec<&Failure>) = (self.results.iter())
-            .filter_map(|it| Some((it, it.1.summary.failure.as_ref()?)))
+        let (results, mut failures): (Vec<_>, Vec<Failure>) = (self.results.iter())
+            .filter_map(|it| Some((it, it.1.summary.failure.clone()?)))
             .filter(|(_, failure)| !failure.is_unwritten())
             .unzip();
-        let causes = causes(&failures, |place| results[place].0.replay.clock);
+        let find = |failures: &[Failure]| {
+            causes(&Vec::from_iter(failures), |at| results[at].0.replay.clock)
+        };
+        let examples = find(&failures).into_iter().map(|it| (it.example, &failures[it.example]));
+        for place in worth_tracing(examples.collect()) {
+            let traced = self.repeat(ChildRun { detail: Detail::Trail, ..results[place].0 });
+            failures[place].wrong_write = traced.summary.failure.and_then(|it| it.wrong_write);
+        }
+        let causes = find(&failures);
+        let failures = Vec::from_iter(&failures);
         let Some(first) = causes.first() else { return };
         let (run, result) = results[first.example];
         let summary = |cause: &Cause| {

@@ -58,7 +58,9 @@ pub(super) fn grade(args: &GradeArgs) -> Result<u8, GradeError> {
     }
     let mut submissions = [submission];
     make_runs(&mut submissions, &plan, &runner)?;
-    let [Submission { report, .. }] = submissions;
+    let [Submission { mut report, .. }] = submissions;
+    let examples = Vec::from_iter(terminal::causes(&report).iter().map(|cause| cause.example));
+    follow_up.trace(&examples).into_iter().for_each(|run| report.replace_failure(&run));
 
     let is_cut_short = args.fail_fast && report.runs().any(|run| run.verdict.is_failure());
     let ending =

@@ -12,7 +12,7 @@ use std::thread;
 use std::time::Duration;
 
 use lab_record::ClockKind;
-use lab_report::{Failure, Note, causes, missing_code};
+use lab_report::{Cause, Failure, Note, causes, missing_code};
 
 use crate::commands::cli::WatchArgs;
 use crate::commands::follow_up::{FollowUp, warnings};
@@ -26,7 +26,7 @@ use crate::run::verdict::Verdict;
 use crate::support::interrupt::{self, interrupted};
 use schedule::Schedule;
 use screen::Screen;
-use status::{Activity, Problem};
+use status::{Activity, Problem, Status};
 
 const IDLE_PAUSE: Duration = Duration::from_millis(10);
 
@@ -88,6 +88,7 @@ fn test(args: &WatchArgs, screen: &Screen, shown: &mut Option<Run>) -> Result<()
         screen,
         failed,
         warned: BTreeSet::new(),
+        shown_failures: Vec::new(),
         explained: None,
     };
     while !interrupted()
@@ -111,6 +112,8 @@ struct Round<'a> {
     failed: Vec<Run>,
     /// The subjects of the warnings that the screen has.
     warned: BTreeSet<String>,
+    /// The failures whose causes the screen shows.
+    shown_failures: Vec<Run>,
     /// The example on the screen, with its trail.
     explained: Option<RunReport>,
 }
@@ -147,31 +150,37 @@ impl Round<'_> {
         Ok(with_warnings)
     }
 
-    /// Explains the first cause of the first failing part.
+    /// Explains the first cause of the first failing part, unless the screen already has it.
     fn show_first_cause(&mut self) {
-        let runs =
-            self.screen.change(|it| it.schedule.first_failing().map(|part| part.failures.clone()));
-        let Some(mut runs) = runs.filter(|_| !interrupted()) else { return };
-        let all: Vec<Failure> = runs.iter().map(|run| run.failure().into_owned()).collect();
+        let failures =
+            |status: &mut Status| Some(status.schedule.first_failing()?.failures.clone());
+        let Some(mut runs) = self.screen.change(failures) else { return };
+        let failing: Vec<Run> = runs.iter().map(RunReport::run).collect();
+        if interrupted() || failing == self.shown_failures {
+            return;
+        }
+        self.shown_failures = failing;
+        let missing = missing_code(&Vec::from_iter(&failures_of(&runs)));
         runs.retain(|run| !run.failure().is_unwritten());
-        let failures: Vec<&Failure> = all.iter().filter(|it| !it.is_unwritten()).collect();
-        let found =
-            causes(&failures, |place| (runs[place].clock, runs[place].event_hash.is_none()));
-        let Some(first) = found.first() else {
-            return self.screen.show(Problem::Text(missing_code(&Vec::from_iter(&all))));
-        };
-        let example = &runs[first.example];
-        let example = match self.explained.take() {
-            Some(known) if known.run() == example.run() => known,
-            _ => {
-                self.screen.change(|it| it.activity = Activity::Explaining(example.test.clone()));
-                let explained = self.follow_up.explain(example);
-                self.screen.change(|it| it.activity = Activity::Running);
-                explained
-            }
-        };
+        if runs.is_empty() {
+            return self.screen.show(Problem::Text(missing));
+        }
+
+        self.screen.change(|status| status.activity = Activity::Explaining);
+        let examples = Vec::from_iter(causes_of(&runs).iter().map(|cause| &runs[cause.example]));
+        for traced in self.follow_up.trace(&examples) {
+            runs.iter_mut()
+                .filter(|run| run.test == traced.test)
+                .for_each(|run| *run = traced.clone());
+        }
+        let found = causes_of(&runs);
+        let example = &runs[found[0].example];
+        let known = self.explained.take().filter(|known| known.run() == example.run());
+        let example = known.unwrap_or_else(|| self.follow_up.explain(example));
+        self.screen.change(|status| status.activity = Activity::Running);
         if !interrupted() {
-            let causes = found.iter().map(|cause| cause.summary(&failures)).collect();
+            let failures = failures_of(&runs);
+            let causes = found.iter().map(|it| it.summary(&Vec::from_iter(&failures))).collect();
             self.screen.show(Problem::Causes { causes, example: Box::new(example.clone()) });
         }
         self.explained = Some(example);
@@ -190,4 +199,14 @@ impl Round<'_> {
             }
         }
     }
+}
+
+fn failures_of(runs: &[RunReport]) -> Vec<Failure> {
+    runs.iter().map(|run| run.failure().into_owned()).collect()
+}
+
+/// The causes of these failed runs. A run that can have a picture is preferred as an example.
+fn causes_of(runs: &[RunReport]) -> Vec<Cause> {
+    let rank = |place: usize| (runs[place].clock, runs[place].event_hash.is_none());
+    causes(&Vec::from_iter(&failures_of(runs)), rank)
 }

@@ -35,7 +35,7 @@ pub(super) enum Activity {
     #[default]
     Building,
     Running,
-    Explaining(String),
+    Explaining,
     Waiting,
 }
 
@@ -195,7 +195,7 @@ impl Status {
                 format!("running {test}, seed {seed}")
             }
             (Activity::Running, None) => "running".to_owned(),
-            (Activity::Explaining(test), _) => format!("explaining {test}"),
+            (Activity::Explaining, _) => "explaining the failure".to_owned(),
             (Activity::Waiting, _) => "waiting for your next save".to_owned(),
         };
         format!("watch (Ctrl-C ends it): {now}")
