@@ -33,9 +33,13 @@ pub(crate) fn with_rule(symptom: &str, rule: Option<&str>) -> String {
 const INDENT: usize = 8;
 const CONTINUED: usize = INDENT + 4;
 
-/// Indents the lines, puts `label` in front of the first one, and breaks the long ones.
-fn labelled(label: &str, lines: impl IntoIterator<Item = impl fmt::Display>) -> Vec<String> {
-    labelled_verbatim(label, lines).iter().map(|line| wrapped(line, CONTINUED)).collect()
+/// Indents the lines, puts `label` in front of the first one, and breaks those beyond `width`.
+fn labelled(
+    width: usize,
+    label: &str,
+    lines: impl IntoIterator<Item = impl fmt::Display>,
+) -> Vec<String> {
+    labelled_verbatim(label, lines).iter().map(|line| wrapped(line, CONTINUED, width)).collect()
 }
 
 /// Like `labelled`, but wraps no line, for text that must keep its layout.
@@ -191,43 +195,45 @@ impl Failure {
     }
 }
 
-/// The whole text, without a line break at its end.
+/// The whole text, without a line break at its end. A width, as in `{:80}`, says where to wrap.
 impl fmt::Display for Failure {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let width = f.width().unwrap_or(WIDTH);
         let mut lines = vec![self.headline()];
-        lines.extend(self.facts.iter().map(|fact| wrapped(&format!("  {fact}"), 6)));
+        lines.extend(self.facts.iter().map(|fact| wrapped(&format!("  {fact}"), 6, width)));
         let (origins, others): (Vec<_>, Vec<_>) =
             self.earlier.iter().partition(|it| self.follows_from(it));
         for violation in origins {
-            lines.extend(labelled("earlier", violation.in_lines()));
+            lines.extend(labelled(width, "earlier", violation.in_lines()));
         }
-        lines.extend(labelled("trail", self.trail_lines()));
+        lines.extend(labelled(width, "trail", self.trail_lines()));
         lines.extend(labelled_verbatim("code", self.code.iter().flat_map(Excerpt::in_lines)));
-        lines.extend(labelled("state", &self.state_gaps));
-        lines.extend(labelled("steps", self.step_lines()));
-        lines.extend(labelled("shard", &self.shard));
-        lines.extend(labelled("voters", &self.voters));
+        lines.extend(labelled(width, "state", &self.state_gaps));
+        lines.extend(labelled(width, "steps", self.step_lines()));
+        lines.extend(labelled(width, "shard", &self.shard));
+        lines.extend(labelled(width, "voters", &self.voters));
         lines.push(format!("replay  {}", self.replay));
         // Servers and locks help to explain a lack of progress. For a safety violation, the trail
         // already shows the real state.
         if !(self.is_safety && self.has_state && !self.trail.is_empty()) {
-            lines.extend(labelled("servers", &self.servers));
-            lines.extend(labelled("locks", &self.locks));
+            lines.extend(labelled(width, "servers", &self.servers));
+            lines.extend(labelled(width, "locks", &self.locks));
         }
-        lines.extend(self.remarks.iter().flat_map(|remark| labelled("note", [remark])));
-        lines.extend(labelled("late", &self.late));
-        lines.extend(labelled("broken", &self.broken));
-        lines.extend(labelled("look at", self.guesses.iter().flat_map(RuleText::in_lines)));
-        lines.extend(self.hint.iter().map(|hint| wrapped(&hint.with_space(GLUE), CONTINUED)));
+        lines.extend(self.remarks.iter().flat_map(|remark| labelled(width, "note", [remark])));
+        lines.extend(labelled(width, "late", &self.late));
+        lines.extend(labelled(width, "broken", &self.broken));
+        lines.extend(labelled(width, "look at", self.guesses.iter().flat_map(RuleText::in_lines)));
+        lines
+            .extend(self.hint.iter().map(|hint| wrapped(&hint.with_space(GLUE), CONTINUED, width)));
         // Skip further violations of the broken rule, since they are not a second bug.
         for violation in
             others.iter().filter(|it| it.rule.is_none() || it.rule.as_deref() != self.rule())
         {
-            lines.extend(labelled("other", violation.in_lines()));
+            lines.extend(labelled(width, "other", violation.in_lines()));
         }
-        lines.extend(labelled("minor", self.minor.iter().flat_map(Minor::in_lines)));
+        lines.extend(labelled(width, "minor", self.minor.iter().flat_map(Minor::in_lines)));
         lines.extend(labelled_verbatim("output", &self.output));
-        lines.extend(labelled("means", &self.means));
+        lines.extend(labelled(width, "means", &self.means));
         f.write_str(&lines.join("\n"))
     }
 }

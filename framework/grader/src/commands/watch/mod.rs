@@ -18,6 +18,7 @@ use crate::commands::cli::WatchArgs;
 use crate::commands::follow_up::{FollowUp, warnings};
 use crate::error::GradeError;
 use crate::exit_code;
+use crate::lab::points::part_of;
 use crate::run::plan::{Run, default_parallel_runs};
 use crate::run::pool::in_parallel;
 use crate::run::report::RunReport;
@@ -60,7 +61,9 @@ pub(crate) fn watch(args: &WatchArgs) -> Result<u8, GradeError> {
 fn test(args: &WatchArgs, screen: &Screen, shown: &mut Option<Run>) -> Result<(), GradeError> {
     let workspace = &args.battery.place.workspace;
     let grading = args.battery.grading(&args.selection)?;
-    let tests = args.battery.select(&args.selection, &grading)?;
+    let mut tests = args.battery.select(&args.selection, &grading)?;
+    // The failures of randomized tests are the hardest to read, so they come last in their lab.
+    tests.sort_by_key(|test| (test.chars().next(), part_of(test).ends_with('R')));
     let battery = args.battery.open(&grading, &tests, false)?;
     let mut runner = Runner::for_own_code(grading.file.limits)?;
     runner.is_extended = args.battery.is_extended(&tests);

@@ -2,7 +2,7 @@
 
 use colored::Colorize;
 use console::{measure_text_width, truncate_str};
-use lab_report::{CauseSummary, Failure, list_causes};
+use lab_report::{CauseSummary, Excerpt, Failure, list_causes};
 
 use super::schedule::{Part, Schedule};
 use crate::error::GradeError;
@@ -15,6 +15,7 @@ use crate::run::plan::Run;
 use crate::run::report::RunReport;
 
 const HEADINGS_MAX: usize = 3;
+const WIDTH_MAX: usize = 120;
 const AFTER_PASS: &str =
     "next    stop when the rate is low enough; `./grade.sh` then shows your points\n";
 
@@ -76,8 +77,8 @@ impl Problem {
         let heading = |(number, cause): (usize, &CauseSummary)| {
             room.one_row(&cause.heading(number, causes.len()).red().to_string())
         };
-        // The other causes are worth their lines only on a large screen.
-        let count = (room.rows / 12).clamp(1, HEADINGS_MAX);
+        // The headings are worth their rows only on a large screen. A single one repeats the failure.
+        let count = if causes.len() > 1 { (room.rows / 12).clamp(1, HEADINGS_MAX) } else { 0 };
         let head: String = (1..).zip(causes).take(count).map(heading).collect();
         let mut failure = example.failure().into_owned();
         let foot = format!(
@@ -88,7 +89,9 @@ impl Problem {
         );
         let room = room.after(&head).after(&foot);
         let body = |failure: &Failure| {
-            let text = failure.to_string().replace(&format!("\nreplay  {}", failure.replay), "");
+            let width = room.columns.min(WIDTH_MAX);
+            let text =
+                format!("{failure:width$}").replace(&format!("\nreplay  {}", failure.replay), "");
             paint(example.verdict, &text) + "\n"
         };
         if room.fits(&body(&failure)) {
@@ -108,6 +111,7 @@ fn leave_something_out(failure: &mut Failure) -> bool {
         list.len() > kept_count && list.pop().is_some()
     }
     failure.steps_left_out = 0;
+    failure.trail.iter_mut().for_each(|step| step.changes_left_out = 0);
     failure.minor.take().is_some()
         || shorten(&mut failure.remarks, 0)
         || shorten(&mut failure.state_gaps, 0)
@@ -115,15 +119,20 @@ fn leave_something_out(failure: &mut Failure) -> bool {
         || shorten(&mut failure.locks, 0)
         || shorten(&mut failure.servers, 0)
         || shorten(&mut failure.guesses, 1)
-        || shorten(&mut failure.code, 1)
-        || shorten(&mut failure.earlier, 0)
+        || failure.origin.is_none() && shorten(&mut failure.earlier, 0)
+        || failure.hint.is_some() && shorten(&mut failure.guesses, 0)
+        || shorten(&mut failure.code, 2)
+        || shorten(&mut failure.trail, 3)
+        || shorten(&mut failure.facts, 4)
         || shorten(&mut failure.shard, 0)
         || shorten(&mut failure.voters, 0)
         || shorten(&mut failure.trail, 1)
-        || shorten(&mut failure.guesses, 0)
-        || shorten(&mut failure.facts, 2)
+        || failure.code.iter_mut().any(Excerpt::leave_out_a_line)
+        || shorten(&mut failure.code, 1)
+        || failure.earlier.iter_mut().any(|it| shorten(&mut it.facts, 0))
         || failure.broken.take().is_some()
-        || failure.code.first_mut().is_some_and(|it| it.leave_out_a_line())
+        || shorten(&mut failure.facts, 2)
+        || failure.trail.iter_mut().any(|it| shorten(&mut it.changes, 1))
         || shorten(&mut failure.trail, 0)
 }
 
