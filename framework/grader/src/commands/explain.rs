@@ -31,6 +31,9 @@ pub(crate) fn explain(args: &ExplainArgs) -> Result<u8, GradeError> {
         if number > 0 {
             say!("");
         }
+        if !rule.starts_with(&anchor(&id)) {
+            say!("{id} is advice for this rule:");
+        }
         print::out(plain(&rule));
         if let Some(bugs) = section(&bugs, &id) {
             say!("\n{}", format!("Bugs that violate {id}").bold());
