@@ -113,6 +113,7 @@ fn run_here(
         let settings = Settings {
             omits_state: args.without_state,
             is_brief: detail == Detail::Verdict,
+            keeps_picture: args.as_child == Some(Detail::Picture) && !args.without_state,
             fails_on: replay.fails_on,
             ..Settings::default()
         };

@@ -61,6 +61,7 @@ fn run(order: &Order, battery: Battery<'_>, submission: Submission) -> RunSummar
         omits_state: order.without_state,
         ignores_amounts: order.ignores_amounts,
         is_brief: order.is_brief,
+        keeps_picture: false,
         fails_on,
     };
     let runner = Runner { battery, test, submission, config, settings };

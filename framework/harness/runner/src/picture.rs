@@ -137,6 +137,9 @@ fn find_shorter(runner: &Runner<'_>, failed: &TestRun) -> Option<TestRun> {
 
 /// Repeats the failed trial with a recorder. `None` if it did not take the same steps.
 fn record(runner: &Runner<'_>, failed: &TestRun) -> Option<Picture> {
+    if let Some(drawn) = &failed.drawn {
+        return Some(with_failure(drawn.clone(), failed));
+    }
     let (again, picture) = record_again(runner, failed);
     (again.trial_hash == failed.trial_hash).then_some(picture)
 }

@@ -54,11 +54,15 @@ impl Runner<'_> {
         if !self.can_explain(&failed) {
             return failed;
         }
+        let purpose = if self.settings.keeps_picture { Purpose::Picture } else { Purpose::Trail };
         // The diagnosis reads whatever a submission has sent. If a bug makes it panic, keep the
         // verdict.
-        let again = catch_unwind(AssertUnwindSafe(|| self.replay(&failed, Purpose::Trail)));
+        let again = catch_unwind(AssertUnwindSafe(|| self.replay(&failed, purpose)));
         match again {
-            Ok((again, _)) if again.repeats(&failed) => failed.explained_by(again),
+            Ok((again, drawn)) if again.repeats(&failed) => TestRun {
+                drawn: self.settings.keeps_picture.then_some(drawn),
+                ..failed.explained_by(again)
+            },
             _ => failed,
         }
     }

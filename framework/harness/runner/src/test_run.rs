@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 use std::mem::discriminant;
 
 use lab_cluster::{Findings, Trial};
+use lab_picture::Picture;
 use lab_record::coverage::Coverage;
 use lab_record::{ClockKind, Figures, Overload};
 use lab_report::{Failure, Minor, Note, Verdict};
@@ -37,6 +38,8 @@ pub struct TestRun {
     /// The critical sections whose state a replay should record, if the budget was too small for
     /// all of them.
     pub(crate) state_to_record: Option<Selection>,
+    /// The picture that the replay for the trail has drawn, if the settings keep it.
+    pub(crate) drawn: Option<Picture>,
 }
 
 /// How a run ended.

@@ -53,6 +53,9 @@ pub struct Settings {
     /// Whether the run ends with its verdict. Its failure is then neither shrunk nor replayed, which
     /// would take many times as long.
     pub is_brief: bool,
+    /// Whether the replay for the trail also records the picture, which saves another replay. That
+    /// runs more of the submission's `Debug` code, so a grader does not risk a verdict for it.
+    pub keeps_picture: bool,
     /// A violation that fails the run, even if it is only a warning in this test.
     pub fails_on: Option<Breach>,
 }
@@ -152,6 +155,7 @@ impl Runner<'_> {
             findings,
             trial,
             state_to_record: None,
+            drawn: None,
         };
         let Err(error) = &outcome.result else { return run };
         let clock = match outcome.report.clock {
