@@ -57,6 +57,8 @@ shift
 has_battery_flags=
 case ${program##*/} in
 battery-*) exec "$program" "$@" ;;
+# Cargo builds this for any filter, but a hand-out has no unit tests of the battery.
+lab_tests-*) exit ;;
 # Rustdoc sets this only without a runner. With it, each doc test gets a process of its own.
 rust_out) export RUSTDOC_DOCTEST_BIN_PATH="$program" ;;
 esac

@@ -61,7 +61,14 @@ impl Summary<'_> {
         for note in BTreeSet::from_iter(checks_off) {
             out(format!("{note}\n"));
         }
-        for (run, note) in distinct_warnings(notes, failures) {
+        let warnings = distinct_warnings(notes, failures);
+        // The failures need the room, and fixing them may end the warnings too.
+        if let (Some((run, _)), [_, ..]) = (warnings.first(), failures) {
+            let count = counted(warnings.len(), "warning is", "warnings are");
+            let test = run.test.name;
+            return out(format!("note    {count} not shown; {test} has one, so run it alone\n"));
+        }
+        for (run, note) in warnings {
             let failure = self.fail_for(run, &note);
             out(note.warning_lines(failure.as_ref(), &run.replay.command(&run.test)) + "\n");
         }
