@@ -58,13 +58,13 @@ pub(super) fn grade(args: &GradeArgs) -> Result<u8, GradeError> {
     }
     let mut submissions = [submission];
     make_runs(&mut submissions, &plan, &runner)?;
-    let [Submission { mut report, .. }] = submissions;
-    let examples = Vec::from_iter(terminal::causes(&report).iter().map(|cause| cause.example));
-    follow_up.trace(&examples).into_iter().for_each(|run| report.replace_failure(&run));
+    let [mut submission] = submissions;
+    let ending = follow(&mut submission.report, &follow_up);
+    submission.write(); // its reports now link to the picture
+    let report = submission.report;
 
     let is_cut_short = args.fail_fast && report.runs().any(|run| run.verdict.is_failure());
-    let ending =
-        Ending { has_points: !args.failed && !is_cut_short, ..follow(&report, &follow_up) };
+    let ending = Ending { has_points: !args.failed && !is_cut_short, ..ending };
     print::out(terminal::text(&report, &ending));
     if args.failed && report.exit_code == exit_code::ALL_PASSED {
         print::out(after_one_seed(&Vec::from_iter(report.parts.iter().map(|it| it.part.as_str()))));
@@ -79,7 +79,9 @@ pub(super) fn grade(args: &GradeArgs) -> Result<u8, GradeError> {
 }
 
 /// Remembers the verdicts, and explains the warnings and the first cause.
-fn follow(report: &Report, follow_up: &FollowUp<'_>) -> Ending {
+fn follow(report: &mut Report, follow_up: &FollowUp<'_>) -> Ending {
+    let examples = Vec::from_iter(terminal::causes(report).iter().map(|cause| cause.example));
+    follow_up.trace(&examples).into_iter().for_each(|run| report.replace_failure(&run));
     for test in report.tests() {
         match test.first_not_passed() {
             Some(run) => follow_up.remember(run),
@@ -96,6 +98,11 @@ fn follow(report: &Report, follow_up: &FollowUp<'_>) -> Ending {
         remark!("explain {}, seed {}", first.example.test, first.example.seed);
         follow_up.remember(first.example);
         ending.example = Some(follow_up.explain(first.example));
+    }
+    if let Some(example) = &ending.example
+        && let Some(picture) = &example.picture
+    {
+        report.add_picture(&example.run(), picture.clone());
     }
     ending
 }
