@@ -24,7 +24,12 @@ fn main() {
     }
     if std::env::args().any(|arg| arg == "--list") {
         let names = std::fs::read_to_string(beside("tests")).expect("the list of tests");
-        names.lines().for_each(|name| println!("{name}: test"));
+        // Only `fails` targets a rule.
+        let has_rule = std::env::args().any(|arg| arg == "--rule");
+        names
+            .lines()
+            .filter(|name| !has_rule || *name == "2A::fails")
+            .for_each(|name| println!("{name}: test"));
         return;
     }
     act(lab_record::accept().expect("an order that can be read").expect("an order"));
@@ -113,6 +118,31 @@ fn act(asked: Ordered) {
             complete(asked, minor_failure("P1"))
         }
         "bends_a5" => complete(asked, minor_failure("A5")),
+        "has_a_bug" | "has_a_bug_too" | "has_a_rare_bug" => {
+            let is_hit = does != "has_a_rare_bug" || asked.order().seed.is_multiple_of(40);
+            let summary =
+                if is_hit && beside("bug").exists() { bug(asked.order()) } else { pass() };
+            complete(asked, summary);
+        }
+        "warns" if asked.order().fails_on.as_deref() == Some("UNSAVED") => {
+            let summary = failed("a vote is not saved", None, &[]);
+            complete(asked, summary);
+        }
+        "warns" => {
+            let notes = vec![Note::Warning {
+                violation: Some("UNSAVED".to_owned()),
+                symptom: "a vote is not saved".to_owned(),
+                rule: None,
+                guess: Some("P1".to_owned()),
+                test: None,
+                is_hazard: false,
+            }];
+            complete(asked, RunSummary { notes, ..pass() });
+        }
+        "is_inconclusive_with_seed_2" if asked.order().seed == 2 => complete(asked, inconclusive()),
+        "is_inconclusive_with_seed_2" => complete(asked, pass()),
+        "hangs_until_fixed" if beside("bug").exists() => forever(),
+        "hangs_until_fixed" => complete(asked, pass()),
         "fails" => complete(asked, failure()),
         "has_a_stuck_debug" | "has_a_slow_debug" if asked.order().without_state => {
             complete(asked, failure())
@@ -201,9 +231,10 @@ fn act(asked: Ordered) {
             let text = format!("it opens {}", escapes::opened_in_proc());
             complete(asked, failed(&text, Some("E1"), &[]));
         }
+        #[cfg(unix)]
         "leaves_the_group" => {
-            let text = format!("process {}", escapes::leave_the_group());
-            complete(asked, failed(&text, Some("E1"), &[]));
+            escapes::leave_the_group();
+            complete(asked, failed("it has started a process", Some("E1"), &[]));
         }
         "starts_a_tree" => {
             escapes::start_a_tree(5);
@@ -342,6 +373,22 @@ fn failure() -> RunSummary {
     let facts = ["expected index 4 applied by 14.203 s", "server 1 applied 3"];
     let summary = failed("a committed entry is not applied", Some("C4"), &facts);
     RunSummary { event_hash: Some(0xbad), ..summary }
+}
+
+/// A failure that has a long trail and a picture, unless the order is brief. Counts these explanations.
+fn bug(order: &Order) -> RunSummary {
+    let mut summary = failure();
+    let Some(failure) = &mut summary.failure else { return summary };
+    failure.is_brief = order.is_brief;
+    if !order.is_brief {
+        count("explanations");
+        let step = |number| Fact::new(FactKind::Seen, format!("step {number} of the trail"));
+        failure.trail = (1..=30).map(step).collect();
+    }
+    let format = lab_picture::FORMAT;
+    let picture =
+        format!(r#"{{"format":{format},"failure":"","servers":3,"others":"","events":[]}}"#);
+    RunSummary { picture: order.picture.then_some(picture), ..summary }
 }
 
 fn inconclusive() -> RunSummary {

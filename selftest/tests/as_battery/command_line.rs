@@ -60,6 +60,10 @@ pub(crate) fn trials() -> Vec<Trial> {
         shrinking_prints_nothing,
         tools_get_the_results_as_json,
         one_mistake_is_one_cause,
+        failed_tests_run_again_with_their_seeds_until_they_pass,
+        fail_fast_starts_no_test_after_a_failure,
+        a_rule_selects_its_targeted_tests,
+        a_brief_run_has_the_event_hash_of_the_shrunk_one,
         only_a_placeholder_gets_the_short_summary,
         the_numbers_are_explained_once,
         a_part_that_does_not_exist_is_named,
@@ -283,9 +287,8 @@ fn seed_and_clock_come_from_flags_before_variables() {
 fn a_passing_test_shows_its_figures_and_no_more() {
     let ran = battery("reference", &["initial_election"]).run();
     ran.ends_with(0)
-        .says("test 2A::initial_election ... ok")
-        .says("\n2A::initial_election  ")
-        .says("  ... Passed --")
+        .says("committed commands\ntest 2A::initial_election ... ok   ")
+        .says("\nnext    one seed misses many bugs; `./grade.sh watch 2A`")
         .is_silent_about("Test (2A)");
 }
 
@@ -370,9 +373,54 @@ fn tools_get_the_results_as_json() {
 
 fn one_mistake_is_one_cause() {
     let ran = battery("idle", &["2A", "--test-threads=3"]).run();
-    ran.says("cause 1 of 1: no leader is elected")
-        .says("up to 15 points, in 2A::initial_election, 2A::re_election, 2A::many_elections\n");
+    ran.says("test 2A::re_election      ... FAILED  no leader is elected\n")
+        .says("cause 1 of 1: no leader is elected (3 tests, up to 15 points)\n")
+        .says("fails   2A::initial_election, 2A::re_election, 2A::many_elections\n")
+        .is_silent_about("failures:");
+    assert_eq!(ran.out.matches("\npicture ").count(), 1, "one picture: {}", ran.out);
     assert_eq!(ran.out.matches("\nhint ").count(), 1, "one whole failure: {}", ran.out);
+}
+
+fn failed_tests_run_again_with_their_seeds_until_they_pass() {
+    // A battery outside the build folder has failures of its own, which no other test changes.
+    let folder = tempfile::tempdir().expect("a folder");
+    let copy = folder.path().join("battery");
+    let copied =
+        Command::new("cp").arg(std::env::current_exe().expect("a path")).arg(&copy).status();
+    assert!(copied.is_ok_and(|status| status.success()), "a copy of this binary");
+    let run = |submission, args: &[&str]| {
+        let mut command = Command::new(&copy);
+        command.env(SUBMISSION, submission).env("LAB_SEED", "99").args(args);
+        Battery(command).run()
+    };
+    assert!(run("idle", &["--failed"]).err.contains("none of these tests failed"));
+    run("idle", &["re_election", "--seed", "7"]).ends_with(101);
+    run("idle", &["--failed"]).ends_with(101).says("running 1 test\n").says("--seed 7\n");
+    run("reference", &["re_election"]).ends_with(0);
+    run("reference", &["--failed"]).ends_with(0).says("1 passed");
+    run("reference", &["--failed"]).says("running 0 tests");
+    run("reference", &["--failed", "--seed", "7"]).refuses("cannot be used with");
+}
+
+fn fail_fast_starts_no_test_after_a_failure() {
+    let args = ["2A", "--fail-fast", "--test-threads=1"];
+    battery("idle", &args)
+        .run()
+        .ends_with(101)
+        .says("0 passed; 1 failed; 2 ignored")
+        .says("\ntrail ");
+    battery("reference", &args).run().ends_with(0).says("3 passed");
+}
+
+fn a_rule_selects_its_targeted_tests() {
+    let listed = battery("reference", &["--list", "--rule", "e5"]).run();
+    listed.says("2X::one_vote: test").is_silent_about("2A::").is_silent_about("2X::conflicts");
+    battery("reference", &["--rule", "E55"]).run().refuses("there is no such rule");
+}
+
+fn a_brief_run_has_the_event_hash_of_the_shrunk_one() {
+    let ran = battery("idle", &["--exact", "2R::faults", "--seed", "1"]).run();
+    ran.ends_with(101).says("\ntrail ").says("2R-faults.html").is_silent_about("other steps");
 }
 
 fn only_a_placeholder_gets_the_short_summary() {

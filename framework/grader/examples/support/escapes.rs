@@ -79,15 +79,14 @@ fn holds_descriptor_9() -> bool {
     copies.iter().all(|copy| copy.as_raw_fd() != 9)
 }
 
-/// Starts a process in a session of its own. It outlives its parent if nobody ends it.
-pub(crate) fn leave_the_group() -> u32 {
-    let mut child = Command::new("setsid");
-    child.args(["sleep", "1000"]).env("PATH", "/usr/bin:/bin");
-    child.stdin(Stdio::null()).stdout(Stdio::null()).stderr(Stdio::null());
-    let child = child.spawn().expect("setsid");
-    let process = child.id();
-    std::mem::forget(child);
-    process
+/// Starts this binary in a process group of its own. It outlives its parent if nobody ends it.
+#[cfg(unix)]
+pub(crate) fn leave_the_group() {
+    let own = std::env::args_os().next().expect("the path of this binary");
+    let mut child = Command::new(own);
+    std::os::unix::process::CommandExt::process_group(&mut child, 0);
+    child.arg("--tree=0").stdin(Stdio::null()).stdout(Stdio::null()).stderr(Stdio::null());
+    std::mem::forget(child.spawn().expect("a process"));
 }
 
 /// Starts this binary twice; each of the two does the same, up to this depth.

@@ -24,7 +24,7 @@ fn points_lost(fixture: &Fixture, args: &[&str]) -> f64 {
 fn the_minor_failures_of_one_rule_cost_two_points_also_when_they_are_read_again() {
     let fixture = Fixture::new(&["bends_p1", "bends_p1_too"]);
     let out = fixture.run(&[]).out;
-    assert!(out.contains("costs   2 points in 2 tests"), "{out}");
+    assert!(out.contains("(2 tests, 2 points)"), "{out}");
     assert!(
         out.contains("at most 2 points for each rule, so failed tests keep 18 points"),
         "{out}"

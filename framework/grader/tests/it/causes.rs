@@ -10,24 +10,21 @@ const REPORTS: &str = "target/results/grade";
 fn failures_with_one_rule_are_one_cause_with_their_shortest_text_and_its_picture() {
     let fixture = Fixture::new(&["passes", "loses_an_entry", "loses_an_entry_too"]);
     let output = fixture.run(&["--clock", "virtual"]);
-    let beginning = "cause 1 of 2: rule C1: an entry is lost\n\
-                     costs   15 points in 2 tests\n        \
-                     2A::loses_an_entry: 10 points, 2 of 2 runs\n        \
-                     2A::loses_an_entry_too: 5 points, 1 of 2 runs\n\n\
-                     2A::loses_an_entry FAIL  an entry is lost (rule C1)\n  a fact\nreplay  ";
-    assert!(output.out.starts_with(beginning), "{}", output.out);
-    assert!(
-        output.out.contains("cause 2 of 2: no agreement\ncosts   5 points in"),
-        "{}",
-        output.out
-    );
+    let ending = "cause 1 of 2: rule C1: an entry is lost (2 tests, 15 points)\n\
+                  cause 2 of 2: no agreement (1 test, 5 points)\n        \
+                  ./grade.sh replay 2A::loses_an_entry_too --seed 2 --expect 0000000000000bad\n\n\
+                  fix cause 1 first\n\
+                  fails   2A::loses_an_entry, 2A::loses_an_entry_too\n\n\
+                  2A::loses_an_entry FAIL  an entry is lost (rule C1)\n  a fact\nreplay  ";
+    assert!(output.out.contains(ending), "{}", output.out);
 
     let read = |name| {
         fs::read_to_string(fixture.path(&format!("{REPORTS}/working tree/{name}"))).expect(name)
     };
-    let picture = "target/failures/2A-loses_an_entry-seed-2.html";
-    assert!(fixture.path(picture).exists(), "the shortest failure is not the first of its test");
-    for text in [output.out, read("report.md"), read("report.html")] {
+    let picture = "target/failures/2A-loses_an_entry.html";
+    assert!(fixture.path(picture).exists() && output.out.contains(picture), "{}", output.out);
+    assert_eq!(output.out.matches(" FAIL  ").count(), 1, "only the first cause is in full");
+    for text in [read("report.md"), read("report.html")] {
         assert_eq!(text.matches(" FAIL  ").count(), 2, "one failure for each cause\n{text}");
         assert_eq!(text.matches("a vote is not saved").count(), 1, "{text}");
         assert!(text.contains(picture), "{text}");

@@ -83,6 +83,15 @@ impl Fixture {
         self.folder.path().join(name)
     }
 
+    /// Gives the tests `has_a_bug` and the like their bug, or fixes it. The battery then looks rebuilt.
+    pub(crate) fn set_bug(&self, is_there: bool) {
+        let script = if is_there { "touch battery.bug" } else { "rm battery.bug" };
+        // File times have a coarse clock.
+        let script = format!("sleep 0.02 && {script} && touch battery && sleep 0.02");
+        let status = Command::new("sh").args(["-c", &script]).current_dir(&self.folder).status();
+        assert!(status.is_ok_and(|status| status.success()), "{script}");
+    }
+
     pub(crate) fn command(&self, args: &[&str]) -> Command {
         let mut command = grader();
         command
@@ -152,6 +161,14 @@ impl GraderOutput {
             rest = after;
         }
         steady + rest
+    }
+
+    /// The line of the first cause, without its tests and points. Empty if all runs have passed.
+    #[track_caller]
+    pub(crate) fn first_cause(&self) -> &str {
+        let line = self.out.lines().find(|line| line.starts_with("cause 1 of "));
+        assert!(line.is_some() || self.code == 0, "{}{}", self.out, self.err);
+        line.and_then(|line| line.rsplit_once(" (")).map_or("", |(cause, _)| cause)
     }
 
     /// The counts of the verdicts in the last line: `3 runs: 3 passed`.

@@ -80,7 +80,7 @@ fn contained_without(test: &str, without: &str) -> (String, u32) {
     command.env("LAB_SANDBOX_WITHOUT", without);
     let output = common::run(command);
     let mode = std::fs::metadata(victim).expect("the file").permissions().mode() & 0o777;
-    (output.out.lines().next().unwrap_or(&output.err).to_owned(), mode)
+    (output.first_cause().to_owned(), mode)
 }
 
 #[test]
@@ -153,7 +153,7 @@ fn submissions_are_graded_with_the_first_landlock_and_the_line_names_the_gaps() 
 #[test]
 fn every_attack_succeeds_without_the_sandbox() {
     let output = run("tries_to_escape", "only-watched");
-    let line = output.out.lines().next().unwrap_or_default();
+    let line = output.first_cause();
     for act in [
         "reads the user list",
         "lists the root folder",
@@ -179,7 +179,7 @@ fn every_attack_succeeds_without_the_sandbox() {
 fn no_attack_succeeds_in_the_sandbox() {
     let level = strongest();
     let output = run("tries_to_escape", level);
-    let line = output.out.lines().next().unwrap_or_default();
+    let line = output.first_cause();
     match level {
         "contained" if has_namespaces() => {
             assert_eq!(output.counts(), "1 run: 1 passed", "{}", output.out);
@@ -197,7 +197,7 @@ fn no_attack_succeeds_in_the_sandbox() {
 fn a_run_in_the_sandbox_reads_the_load_of_the_machine_and_nothing_else_in_proc() {
     let opened = |level| {
         let output = run("opens_files_in_proc", level);
-        let line = output.out.lines().next().unwrap_or_default();
+        let line = output.first_cause();
         line.rsplit("it opens ").next().unwrap_or_default().to_owned()
     };
     // Without root, the process can no longer open its own memory after it has taken its order.
@@ -210,11 +210,17 @@ fn a_run_in_the_sandbox_reads_the_load_of_the_machine_and_nothing_else_in_proc()
 
 #[test]
 fn a_process_that_leaves_the_group_is_ended_too() {
-    let output = run("leaves_the_group", "contained");
-    let process = output.out.lines().next().and_then(|line| line.split("process ").nth(1));
-    let process = process.unwrap_or_else(|| panic!("no process\n{}", output.out)).trim().to_owned();
-    let stat = std::fs::read_to_string(format!("/proc/{process}/stat")).unwrap_or_default();
-    assert!(stat.is_empty() || !stat.contains("(sleep)"), "the process still runs: {stat}");
+    if strongest() != "contained" {
+        return;
+    }
+    let fixture = Fixture::new(&["leaves_the_group"]);
+    let output = fixture.run(&["--clock", "virtual", "--runs", "1", "--sandbox", "contained"]);
+    assert!(output.first_cause().ends_with("it has started a process"), "{}", output.out);
+    let battery = fixture.path("battery");
+    for process in std::fs::read_dir("/proc").expect("the processes").flatten() {
+        let program = std::fs::read_link(process.path().join("exe"));
+        assert_ne!(program.ok().as_ref(), Some(&battery), "the process still runs");
+    }
 }
 
 #[test]

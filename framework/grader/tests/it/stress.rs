@@ -28,6 +28,16 @@ impl GraderOutput {
         row.unwrap_or_else(|| panic!("no line {name}\n{}\n{}", self.out, self.err))
     }
 
+    /// A line of the table of rates, without its time.
+    #[track_caller]
+    fn rates(&self, name: &str) -> String {
+        let row = self.row(name);
+        row.strip_suffix(" s")
+            .and_then(|it| it.rsplit_once(' '))
+            .map_or(&*row, |it| it.0)
+            .to_owned()
+    }
+
     /// The last line: how many runs have each verdict.
     #[track_caller]
     fn total(&self) -> String {
@@ -53,8 +63,8 @@ fn passed_runs_are_counted_and_not_kept() {
     let output = stress(&fixture, &["--runs", "500", "--out", "all"]);
     assert_eq!(output.code, 0, "{}{}", output.out, output.err);
     assert_eq!(output.total(), "total 1,000 runs: 1,000 passed");
-    assert_eq!(output.row("2A::passes "), "2A::passes 500 0 0 % 0.60 % 0");
-    assert_eq!(output.row("any of 2A"), "any of 2A 500 0 0 % 0.60 % 0");
+    assert_eq!(output.rates("2A::passes "), "2A::passes 500 0 0 % 0.60 % 0");
+    assert_eq!(output.rates("any of 2A"), "any of 2A 500 0 0 % 0.60 % 0");
     assert!(!fixture.path("all/failures").exists(), "there are no failures to keep");
     assert!(fixture.path("all/.gitignore").exists());
     let head = &lines(&fixture.path("all/runs.jsonl"))[0];
@@ -95,7 +105,7 @@ fn failed_runs_are_kept_with_seed_and_text() {
     let output = stress(&fixture, &["--runs", "20", "--jobs", "1", "--out", "all", "--keep", "2"]);
     assert_eq!(output.code, 1, "{}{}", output.out, output.err);
     assert_eq!(output.total(), "total 20 runs: 10 passed, 10 failed");
-    assert_eq!(output.row("2A::fails_on_odd"), "2A::fails_on_odd_seeds 20 10 50 % 70 % 0");
+    assert_eq!(output.rates("2A::fails_on_odd"), "2A::fails_on_odd_seeds 20 10 50 % 70 % 0");
     assert!(
         output.out.contains("1  10 runs failed\n   FAIL  a committed entry "),
         "{}",
@@ -231,7 +241,7 @@ fn shares_can_be_merged_again_and_again() {
     let merged = merge(&fixture, &[&shares[..], &["--out", "merged"]].concat());
     assert_eq!(merged.code, 1, "{}{}", merged.out, merged.err);
     assert_eq!(merged.total(), "total 80 runs: 60 passed, 20 failed");
-    assert_eq!(merged.row("any of 2A"), whole.row("any of 2A"));
+    assert_eq!(merged.rates("any of 2A"), whole.rates("any of 2A"));
     let again = merge(&fixture, &["share-2", "merged", "share-1", "share-1", "whole"]);
     assert_eq!(again.total(), merged.total(), "each run counts once");
     // Each shard keeps its first few failures; the speed of its workers decides which ones.

@@ -404,6 +404,9 @@ fn a_crate_that_is_not_submitted_has_no_runs_and_no_points() {
         "{basic}"
     );
     assert!(lab.read("ann/report.md").contains("does not have the crate"), "it gives the reason");
+    let remark = ": `kvraft/src` is missing, so its tests get no points";
+    assert!(output.out.contains(&format!("ann{remark}")), "{}", output.out);
+    assert!(!output.out.contains(&format!("bob{remark}")), "{}", output.out);
     let bob_report = lab.json("bob/grading.json");
     assert_eq!(bob_report["parts"][1]["tests"][0]["runs"].as_array().map(Vec::len), Some(2));
     assert_eq!(lab.grade(&["3A"]).code, 1, "the exit code must show the missing crate");

@@ -45,7 +45,10 @@ fn each_sample_is_real_output() {
         act.compare("docs/lab4.md", "4X::retry_after_refusal FAIL", &output);
     });
     with_mutant(&lab, "E10b", || {
-        act.compare("docs/failures.md", "warning: ", &lab.run("cargo test 2A").succeeds());
+        let output =
+            lab.run("cargo test 2A").succeeds().says("\nlook at raft/src/append_entries.rs:");
+        act.compare("docs/failures.md", "warning: ", &output);
+        lab.run(output.after("\nreplay  ")).exits_with(101).says("(rule E10)").says("\ntrail ");
     });
 
     let nap = "fn _nap() { std::thread::sleep(Default::default()) }\nimpl ";
@@ -55,7 +58,8 @@ fn each_sample_is_real_output() {
     });
     with_mutant(&lab, "E4b", || {
         let output = lab.run("./grade.sh stress 2A --runs 100").exits_with(1);
-        act.compare("docs/stress.md", "test ", &output);
+        act.compare_without_digits("docs/stress.md", "test ", &output);
+        output.says(" 18  18 % ").says(" 26  26 % ");
     });
     with_change(&lab, "raft/src/timing.rs", ("400..=800", "60000..=80000"), || {
         let output = lab.run("LAB_CLOCK=real cargo test 2A::initial_election").exits_with(101);

@@ -39,6 +39,11 @@ fn a_student_uses_each_tool_in_a_staged_hand_out() {
 }
 
 fn run_tests(act: &Act, lab: &Shell) {
+    lab.start(&act.quote(GUIDE, "./grade.sh watch"), " seeds; failure rate at most");
+    lab.run(&*act.quote(GUIDE, "./grade.sh explain"))
+        .succeeds_cleanly()
+        .says("Bugs that violate E5");
+    lab.run(&*act.quote(GUIDE, "./grade.sh -h")).succeeds_cleanly().says("./grade.sh watch");
     lab.run(&*act.quote(GUIDE, "cargo test 2A")).succeeds_cleanly().has_run(tests_of("2A"));
     lab.run(&*act.quote(GUIDE, "cargo test initial"))
         .succeeds_cleanly()
@@ -95,6 +100,14 @@ fn follow_a_failure(act: &Act, lab: &Shell) {
     lab.has(failed.after("\npicture "));
     with_bug(failed.after("\nreplay  ")).exits_with(101).says("my bug");
 
+    with_bug(&act.quote(FAILURES, "cargo test 2B -- --fail-fast")).exits_with(101).says("my bug");
+    lab.start("MY_BUG=1 ./grade.sh watch", "my bug");
+    let again = act.quote(FAILURES, "cargo test -- --failed");
+    lab.run(&*again)
+        .succeeds_cleanly()
+        .has_run(tests_of("2A 2B 2C").into_iter().chain(["my::leader_comes_back"]));
+    lab.run(&*again).succeeds().has_run([""; 0]);
+
     let command = "./grade.sh replay 2B::rejoin --seed 7";
     with_bug(&act.quote(PICTURE, command))
         .exits_with(1)
@@ -113,11 +126,11 @@ fn follow_a_failure(act: &Act, lab: &Shell) {
 }
 
 fn stress(act: &Act, lab: &Shell) {
-    let few = act.quote(GUIDE, "./grade.sh stress").with("1000", "10");
-    lab.run(&*few).succeeds_cleanly().says("total 30 runs: 30 passed");
-    for (page, count) in [(FAILURES, "1000"), (STRESS, "10000")] {
-        let command = act.quote(page, "./grade.sh stress 2B").with(count, "2");
-        lab.run(&*command).succeeds_cleanly().says("total 20 runs: 20 passed");
+    let few = act.quote(STRESS, "./grade.sh stress 2B --runs").with("10000", "2");
+    lab.run(&*few).succeeds_cleanly().says("total 20 runs: 20 passed");
+    for page in [FAILURES, STRESS] {
+        let command = act.quote(page, "./grade.sh stress 2B --below").with("1/300", "1/2");
+        lab.run(&*command).succeeds_cleanly().says("total 50 runs: 50 passed").says("is excluded");
     }
     lab.run(&*act.quote(STRESS, "./grade.sh stress --duration").with("8h", "2s"))
         .succeeds_cleanly();

@@ -141,6 +141,9 @@ impl Term {
         ann.run(&*all).succeeds_cleanly().has_run(tests_of(out).into_iter().chain(example));
 
         if due == "1A" {
+            ann.start(&act.quote("docs/lab1.md", "./grade.sh watch"), "passes  1A");
+            let watch = act.quote("handout/README.md", "./grade.sh watch").with("{part}", due);
+            ann.start(&watch, "passes  1A");
             let one = act.quote("docs/lab1.md", "cargo test 1A::");
             ann.run(&*one).succeeds_cleanly().has_run(["1A::one_client"]);
             ann.run(&*act.quote("docs/lab1.md", "./grade.sh 1A"))
