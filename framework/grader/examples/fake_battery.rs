@@ -124,6 +124,10 @@ fn act(asked: Ordered) {
                 if is_hit && beside("bug").exists() { bug(asked.order()) } else { pass() };
             complete(asked, summary);
         }
+        "prints_much" => {
+            println!("{}", "a heartbeat\n".repeat(200_000));
+            complete(asked, pass());
+        }
         "warns" if asked.order().fails_on.as_deref() == Some("UNSAVED") => {
             let summary = failed("a vote is not saved", None, &[]);
             complete(asked, summary);

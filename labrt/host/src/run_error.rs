@@ -165,9 +165,9 @@ pub enum WarningKind {
         /// Where, as `file:line`: the innermost frame outside std and the framework.
         place: String,
     },
-    /// A loop of a [guest](crate::guest) polls without a wait.
+    /// A loop polls without a wait.
     BusyLoop {
-        /// Where it begins.
+        /// A line of the loop.
         place: Place,
     },
 }

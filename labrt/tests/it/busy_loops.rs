@@ -30,6 +30,7 @@ fn printed(test: &str, body: fn(&Mutex<u32>)) -> String {
             }
         });
         assert!(outcome.result.is_ok() && outcome.report.steps > 4_500_000, "{:?}", outcome.report);
+        outcome.warnings.iter().for_each(|warning| eprintln!("warning: {}", warning.kind));
         std::process::exit(0);
     }
     let output = in_child(&test, &[]);
@@ -41,6 +42,7 @@ fn printed(test: &str, body: fn(&Mutex<u32>)) -> String {
 fn assert_one_notice(text: &str, place: &str) {
     assert_eq!(text.matches("labrt: no pause in").count(), 1, "{text}");
     assert!(text.contains(&format!("is at {place}:")), "{place} in {text}");
+    assert!(text.contains(&format!("warning: the loop at {place} is busy")), "{text}");
 }
 
 #[test]
@@ -66,5 +68,5 @@ fn work_with_rare_pauses() {
             thread::sleep(Duration::from_micros(50));
         }
     });
-    assert!(!text.contains("no pause"), "{text}");
+    assert!(!text.contains("no pause") && !text.contains("is busy"), "{text}");
 }

@@ -13,6 +13,9 @@ use crate::run::plan::{Run, hash_text};
 use crate::run::supervise::EndedRun;
 use crate::run::verdict::{Judgement, Verdict, clean};
 
+/// A run that passes and prints more gets a warning, because nobody sees that output.
+const QUIET_BYTES_MAX: u64 = 1 << 20;
+
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub(crate) struct RunReport {
     /// The full name of the test. It is not serialized, because the JSON has it outside of the run.
@@ -102,7 +105,12 @@ impl RunReport {
         let figures = summary.as_ref().map(|summary| summary.figures);
         let overload = summary.as_ref().and_then(|summary| summary.lateness);
         let event_hash = summary.as_ref().and_then(|summary| summary.event_hash);
-        let typed_notes = summary.as_ref().map_or(Vec::new(), |summary| summary.notes.clone());
+        let mut typed_notes = summary.as_ref().map_or(Vec::new(), |summary| summary.notes.clone());
+        if verdict == Verdict::Pass && ended.output.byte_count > QUIET_BYTES_MAX {
+            let words = "a run prints more than 1 MiB, which slows it; `log::debug!` prints only on request";
+            let occasion = format!("{} bytes", ended.output.byte_count);
+            typed_notes.push(Note::Runtime { words: words.to_owned(), occasion, rule: None });
+        }
         RunReport {
             test: run.test.clone(),
             clock: run.clock,

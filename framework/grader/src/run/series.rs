@@ -10,7 +10,7 @@ use lab_record::Order;
 use tempfile::TempDir;
 
 use crate::run::resources::Usage;
-use crate::run::supervise::{EndedRun, Process, RunEnd};
+use crate::run::supervise::{EndedRun, Output, Process, RunEnd};
 use crate::sandbox::Job;
 
 /// A battery process that waits for orders.
@@ -62,6 +62,8 @@ impl Series {
             memory_bytes_max: memory_bytes,
             ..Usage::default()
         };
-        Ok(EndedRun { record, wall: since.at.elapsed(), used, ..EndedRun::default() })
+        let mut output = Output::default();
+        output.byte_count = self.process.now().printed - since.printed;
+        Ok(EndedRun { record, output, wall: since.at.elapsed(), used, ..EndedRun::default() })
     }
 }

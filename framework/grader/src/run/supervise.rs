@@ -141,7 +141,7 @@ pub(super) struct Process {
 pub(super) struct RunStart {
     pub(super) at: Instant,
     pub(super) cpu: Duration,
-    printed: u64,
+    pub(super) printed: u64,
 }
 
 impl Process {

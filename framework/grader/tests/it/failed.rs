@@ -115,3 +115,11 @@ fn a_self_check_names_its_causes_and_its_report_only_if_it_loses_points() {
         }
     }
 }
+
+#[test]
+fn only_a_run_that_prints_much_is_told_so() {
+    for (test, is_told) in [("prints_much", true), ("passes", false)] {
+        let output = Fixture::new(&[test]).run(&VIRTUAL);
+        assert_eq!(output.out.contains("warning: a run prints more"), is_told, "{}", output.out);
+    }
+}

@@ -310,6 +310,7 @@ impl State {
         self.look_at = steps_max.min(steps + LOOK_EVERY_STEPS);
         if self.busy_watch.finds_loop(steps, place) {
             busy_loop::print_notice(&self.tasks[self.running as usize].name(), place);
+            self.add_warning(WarningKind::BusyLoop { place }, self.running);
         }
         if steps_max <= steps {
             let message = format!(
