@@ -181,7 +181,7 @@ fn a_terminal_gets_one_screen_that_keeps_the_commands_of_a_long_failure() {
     let text = watch.wait("replay  ./grade.sh replay 2A::has_a_bug --seed 1", screen);
     assert!(text.starts_with("watch (Ctrl-C ends it)"), "nothing has scrolled:\n{text}");
     for expected in
-        ["FAILS   2A: 1 of 2 tests", "expected index 4", "step 1 of", "cut  ", "2A-has_a_bug.html"]
+        ["FAILS   2A: 1 of 2 tests", "expected index 4", "step 30 of", "cut  ", "2A-has_a_bug.html"]
     {
         assert!(text.contains(expected), "`{expected}` is not in\n{text}");
     }
@@ -189,7 +189,7 @@ fn a_terminal_gets_one_screen_that_keeps_the_commands_of_a_long_failure() {
     fixture.set_bug(false);
     save(&fixture);
     watch.wait(" seeds; failure rate at most", screen);
-    let text = watch.wait("then shows your points", screen);
+    let text = watch.wait("when that rate is excluded", screen);
     assert!(!text.contains("FAIL") && !text.contains("replay"), "the failure is gone:\n{text}");
 
     watch.child.stdin.as_mut().expect("a pipe").write_all(b"\x03").expect("Ctrl-C");

@@ -199,7 +199,9 @@ impl Failure {
 impl fmt::Display for Failure {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let width = f.width().unwrap_or(WIDTH);
-        let mut lines = vec![self.headline()];
+        let headline = self.headline();
+        let mut lines =
+            vec![f.width().map_or(headline.clone(), |width| wrapped(&headline, 4, width))];
         lines.extend(self.facts.iter().map(|fact| wrapped(&format!("  {fact}"), 6, width)));
         let (origins, others): (Vec<_>, Vec<_>) =
             self.earlier.iter().partition(|it| self.follows_from(it));

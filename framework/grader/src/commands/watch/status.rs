@@ -16,8 +16,8 @@ use crate::run::report::RunReport;
 
 const HEADINGS_MAX: usize = 3;
 const WIDTH_MAX: usize = 120;
-const AFTER_PASS: &str =
-    "next    stop when the rate is low enough; `./grade.sh` then shows your points\n";
+const AFTER_PASS: &str = "next    ./grade.sh                            shows your points\n        \
+                          ./grade.sh stress PART --below 1/300  ends when that rate is excluded\n";
 
 #[derive(Default)]
 pub(super) struct Status {
@@ -85,14 +85,20 @@ impl Problem {
             "{}{}replay  {}\n",
             picture_line(example.picture.as_ref()),
             failure.rule_line(),
-            example.replay
+            // The hash would wrap, and protects against nothing here: the code has just run.
+            example.replay.replace(
+                &format!(" --expect {}", example.event_hash.as_deref().unwrap_or_default()),
+                ""
+            )
         );
         let room = room.after(&head).after(&foot);
+        let width = room.columns.min(WIDTH_MAX);
         let body = |failure: &Failure| {
-            let width = room.columns.min(WIDTH_MAX);
             let text =
                 format!("{failure:width$}").replace(&format!("\nreplay  {}", failure.replay), "");
-            paint(example.verdict, &text) + "\n"
+            // Only quoted code is still too long. Its ends are not worth further rows.
+            let rows: String = text.lines().map(|line| room.one_row(line)).collect();
+            paint(example.verdict, &rows)
         };
         if room.fits(&body(&failure)) {
             return format!("{head}{}{foot}", body(&failure));
@@ -110,6 +116,18 @@ fn leave_something_out(failure: &mut Failure) -> bool {
     fn shorten<T>(list: &mut Vec<T>, kept_count: usize) -> bool {
         list.len() > kept_count && list.pop().is_some()
     }
+    // A trail ends at its decisive step, unless it begins at the write that went wrong.
+    let shorten_trail = |failure: &mut Failure, kept_count| {
+        let is_longer = failure.trail.len() > kept_count;
+        if is_longer {
+            failure.trail.remove(if failure.wrong_write.is_some() {
+                failure.trail.len() - 1
+            } else {
+                0
+            });
+        }
+        is_longer
+    };
     failure.steps_left_out = 0;
     failure.trail.iter_mut().for_each(|step| step.changes_left_out = 0);
     failure.minor.take().is_some()
@@ -118,22 +136,21 @@ fn leave_something_out(failure: &mut Failure) -> bool {
         || shorten(&mut failure.steps, 0)
         || shorten(&mut failure.locks, 0)
         || shorten(&mut failure.servers, 0)
-        || shorten(&mut failure.guesses, 1)
-        || failure.origin.is_none() && shorten(&mut failure.earlier, 0)
-        || failure.hint.is_some() && shorten(&mut failure.guesses, 0)
+        || shorten(&mut failure.guesses, usize::from(failure.hint.is_none()))
+        || shorten(&mut failure.earlier, 1)
         || shorten(&mut failure.code, 2)
-        || shorten(&mut failure.trail, 3)
+        || failure.code.iter_mut().any(Excerpt::leave_out_a_line)
+        || failure.earlier.iter_mut().any(|it| shorten(&mut it.facts, 0))
         || shorten(&mut failure.facts, 4)
         || shorten(&mut failure.shard, 0)
         || shorten(&mut failure.voters, 0)
-        || shorten(&mut failure.trail, 1)
-        || failure.code.iter_mut().any(Excerpt::leave_out_a_line)
+        || failure.trail.iter_mut().any(|it| shorten(&mut it.changes, 2))
         || shorten(&mut failure.code, 1)
-        || failure.earlier.iter_mut().any(|it| shorten(&mut it.facts, 0))
+        || shorten_trail(failure, 1)
         || failure.broken.take().is_some()
         || shorten(&mut failure.facts, 2)
-        || failure.trail.iter_mut().any(|it| shorten(&mut it.changes, 1))
-        || shorten(&mut failure.trail, 0)
+        || !failure.trail.is_empty() && shorten(&mut failure.code, 0)
+        || shorten_trail(failure, 0)
 }
 
 /// The free part of a screen.
@@ -178,12 +195,8 @@ impl Status {
     pub(super) fn text(&self, room: Room) -> String {
         let mut text = room.one_row(&self.activity_line().bold().to_string());
         text.extend(self.part_lines().iter().map(|line| room.one_row(line)));
-        text.extend(
-            self.source_warnings
-                .lines()
-                .take(2)
-                .map(|line| room.one_row(&line.yellow().to_string())),
-        );
+        let warnings = textwrap::fill(&self.source_warnings, room.columns);
+        text += &Room { rows: room.rows / 6, ..room }.cut(&warnings);
         text.push('\n');
         match (&self.problem, self.schedule.first_failing()) {
             (Some(problem), _) => text += &problem.text(room.after(&text)),
