@@ -2,6 +2,8 @@
 
 use std::path::Path;
 
+use strsim::normalized_damerau_levenshtein;
+
 use crate::error::{GradeError, Indented};
 use crate::lab::optional;
 use crate::lab::points::{Grading, part_of};
@@ -23,7 +25,7 @@ pub(crate) fn select_among(
         let is_part = grading.parts().any(|(part, _)| part == word);
         if !is_part && !all.iter().any(|name| means(word, name)) {
             let why = format!("there is no part and no test `{word}`\n{}", known(grading, word));
-            return Err(GradeError::usage(why, "./grade.sh --help"));
+            return Err(GradeError::usage(why, &instead_of(word, &all)));
         }
     }
     let selects =
@@ -53,6 +55,28 @@ pub(crate) fn with_named_parts(
     let parts =
         optional::parts(|test| words.iter().filter(is_new).any(|word| means(part_of(word), test)));
     grading.with_optional(workspace, &parts)
+}
+
+/// The advice for a `word` that selects none of the `tests`.
+fn instead_of(word: &str, tests: &[String]) -> String {
+    const COMMANDS: [&str; 5] = ["watch", "explain", "replay", "stress", "handout"];
+    const SIMILARITY_MIN: f64 = 0.7;
+    if Path::new(word).exists() && word.contains(['/', '.']) {
+        return "the same command with --out DIR, if it is a submission".to_owned();
+    }
+    let names = tests
+        .iter()
+        .flat_map(|test| [test.as_str(), part_of(test), test.rsplit("::").next().unwrap_or(test)]);
+    let similarity =
+        |name: &str| normalized_damerau_levenshtein(&name.to_lowercase(), &word.to_lowercase());
+    let nearest =
+        names.chain(COMMANDS).max_by(|one, other| similarity(one).total_cmp(&similarity(other)));
+    match nearest {
+        Some(name) if name != word && similarity(name) >= SIMILARITY_MIN => {
+            format!("the same command with `{name}`")
+        }
+        _ => "./grade.sh --help".to_owned(),
+    }
 }
 
 fn means(word: &str, test: &str) -> bool {

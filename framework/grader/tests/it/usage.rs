@@ -84,6 +84,21 @@ fn an_unknown_part_is_a_usage_error() {
 }
 
 #[test]
+fn a_word_that_selects_nothing_gets_its_likeliest_meaning() {
+    let fixture = Fixture::new(&["passes"]);
+    for (word, advice) in
+        [("2a", "`2A`"), ("pases", "`passes`"), ("wach", "`watch`"), ("points.toml", "--out DIR")]
+    {
+        let output = fixture.run(&[word]);
+        assert!(
+            output.err.contains(&format!("\nrun     the same command with {advice}")),
+            "{}",
+            output.err
+        );
+    }
+}
+
+#[test]
 fn a_part_without_tests_is_an_error() {
     let fixture = Fixture::new(&["passes"]);
     let fixture = fixture.changed(
