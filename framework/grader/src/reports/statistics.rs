@@ -11,6 +11,10 @@ pub(crate) struct Rate {
 }
 
 impl Rate {
+    pub(crate) fn share(&self) -> f64 {
+        self.share
+    }
+
     /// The least number of runs without a failure whose [`upper_bound`] is at most this rate.
     pub(crate) fn runs_to_exclude(&self) -> u64 {
         (SELDOM.ln() / (-self.share).ln_1p()).ceil() as u64

@@ -37,6 +37,7 @@ fn the_advice_after_a_failure_fails_until_the_bug_is_fixed() {
     let output = again();
     assert_ends(&output, 1, " 1 failed;");
     assert!(!output.out.contains("is excluded"), "{}", output.out);
+    assert_ends(&stress(&fixture, &["has_a_rare_bug", "--below", "1%"]), 1, " --below 1%\n");
     fixture.set_bug(false);
     assert_ends(&again(), 0, "1/40 is excluded with 95 % confidence: 119 seeds passed every test");
 }

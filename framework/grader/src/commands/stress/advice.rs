@@ -50,12 +50,16 @@ pub(super) fn after_failure(
     };
     let command = |tests: &str| format!("./grade.sh stress {tests}{}", same_code(args));
     let runs_per_failure = runs.div_ceil(failed).max(RUNS_PER_FAILURE_MIN);
+    let rate = match &args.below {
+        Some(asked) if asked.share() < 1.0 / runs_per_failure as f64 => asked.to_string(),
+        _ => format!("1/{runs_per_failure}"),
+    };
     let mut text = format!(
-        "next    {test} failed {} of {}; after a fix, this shows that it is rarer than that\n        \
-         {} --below 1/{runs_per_failure}\n",
+        "next    {test} failed {} of {}; after a fix, confirm it with\n        {} --below {}\n",
         thousands(failed),
         counted(runs, "run"),
-        command(test)
+        command(test),
+        rate.replace(' ', "")
     );
     let Some(failure) = tally.example(test).map(|run| run.failure()) else { return text };
     let Some(rule) = failure.rule().or(failure.first_guess()) else { return text };
