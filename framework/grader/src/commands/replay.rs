@@ -203,7 +203,7 @@ fn choose_run(
         let why = if results.is_some() {
             "these results have no such failure"
         } else {
-            "a run has a seed"
+            "--seed N is missing"
         };
         let shortest = failures.min_by_key(|run| (run.clock, run.text.len())).map(RunReport::run);
         return shortest
