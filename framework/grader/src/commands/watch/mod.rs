@@ -74,12 +74,7 @@ fn test(args: &WatchArgs, screen: &Screen, shown: &mut Option<Run>) -> Result<()
     failed.sort_by_key(|run| Some(run) != shown.as_ref());
     let graded_seeds = |test: &str| grading.runs_of(test).under(ClockKind::Virtual).get().into();
     let schedule = Schedule::new(&tests, !args.selection.is_empty(), &failed, graded_seeds);
-    // The build has printed these, but the screen is about to cover them.
-    let source_warnings =
-        lab_bans::warnings(workspace).into_iter().map(|it| format!("warning {it}\n"));
-    let source_warnings = source_warnings.collect();
     screen.change(|status| {
-        status.source_warnings = source_warnings;
         status.schedule = schedule;
         status.activity = Activity::Running;
     });
@@ -94,10 +89,18 @@ fn test(args: &WatchArgs, screen: &Screen, shown: &mut Option<Run>) -> Result<()
         shown_failures: Vec::new(),
         explained: None,
     };
+    let mut is_first_batch = true;
     while !interrupted()
         && let Some(batch) = screen.change(|status| status.schedule.next_batch(width))
     {
         let with_warnings = round.run(width, batch)?;
+        if std::mem::take(&mut is_first_batch) {
+            // The build has printed these, but the screen has covered them. The first verdicts are
+            // more urgent than this scan.
+            let lines =
+                lab_bans::warnings(workspace).iter().map(|it| format!("warning {it}\n")).collect();
+            screen.change(|status| status.source_warnings = lines);
+        }
         round.show_first_cause();
         *shown = round.explained.as_ref().map(RunReport::run).or(shown.take());
         round.show_warnings(&with_warnings);
