@@ -128,6 +128,8 @@ fn leave_something_out(failure: &mut Failure) -> bool {
         }
         is_longer
     };
+    // Otherwise the quoted code is only a guess, and the steps name their lines too.
+    let is_code_sure = failure.wrong_write.is_some() || failure.panicked_at.is_some();
     failure.steps_left_out = 0;
     failure.trail.iter_mut().for_each(|step| step.changes_left_out = 0);
     failure.minor.take().is_some()
@@ -146,6 +148,8 @@ fn leave_something_out(failure: &mut Failure) -> bool {
         || shorten(&mut failure.voters, 0)
         || failure.trail.iter_mut().any(|it| shorten(&mut it.changes, 2))
         || shorten(&mut failure.code, 1)
+        || shorten_trail(failure, 2)
+        || !is_code_sure && !failure.trail.is_empty() && shorten(&mut failure.code, 0)
         || shorten_trail(failure, 1)
         || failure.broken.take().is_some()
         || shorten(&mut failure.facts, 2)
