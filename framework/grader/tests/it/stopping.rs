@@ -30,7 +30,7 @@ fn the_advice_after_a_failure_fails_until_the_bug_is_fixed() {
     assert_ends(
         &output,
         1,
-        "target rule C4, so they may fail much more often\n        ./grade.sh stress 2A::fails ",
+        "target rule C4, and may show the bug sooner\n        ./grade.sh stress 2A::fails ",
     );
 
     let again = || stress(&fixture, &["has_a_rare_bug", "--below", "1/40"]);

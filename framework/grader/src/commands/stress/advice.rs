@@ -69,7 +69,7 @@ pub(super) fn after_failure(
     targeted.truncate(TARGETED_MAX);
     if !targeted.is_empty() {
         text += &format!(
-            "sharper these tests target rule {rule}, so they may fail much more often\n        {} --until-fail --runs 100\n",
+            "also    these tests target rule {rule}, and may show the bug sooner\n        {} --until-fail --runs 100\n",
             command(&targeted.join(" "))
         );
     }
