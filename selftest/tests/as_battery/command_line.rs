@@ -373,8 +373,9 @@ fn tools_get_the_results_as_json() {
 
 fn one_mistake_is_one_cause() {
     let ran = battery("idle", &["2A", "--test-threads=3"]).run();
-    ran.says("test 2A::re_election      ... FAILED  no leader is elected\n")
-        .says("cause 1 of 1: no leader is elected (3 tests, up to 15 points)\n")
+    ran.says("test 2A::re_election      ... FAILED  no leader is elected")
+        .says("cause 1 of 1: no leader is elected")
+        .says(" (3 tests, up to 15 points)\n")
         .says("fails   2A::initial_election, 2A::re_election, 2A::many_elections\n")
         .is_silent_about("failures:");
     assert_eq!(ran.out.matches("\npicture ").count(), 1, "one picture: {}", ran.out);

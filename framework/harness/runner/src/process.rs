@@ -62,6 +62,8 @@ pub(crate) struct ChildRun {
     pub(crate) detail: Detail,
     /// Whether its output is shown while it runs. The result then does not repeat it.
     pub(crate) is_shown: bool,
+    /// Whether the test has run before, and has then warned about a busy loop if it has one.
+    pub(crate) is_repeat: bool,
 }
 
 /// Runs the test, and waits for it.
@@ -182,7 +184,7 @@ fn run(run: ChildRun, settings: Settings) -> io::Result<(Output, Option<ExitStat
     let printed = OnceLock::new();
     thread::scope(|scope| {
         let reading = thread::Builder::new().spawn_scoped(scope, || {
-            printed.get_or_init(|| read(reader, run.test.name, run.is_shown));
+            printed.get_or_init(|| read(reader, run));
             waiting.unpark();
         });
         if let Err(refusal) = reading {
@@ -210,12 +212,12 @@ struct Output {
 }
 
 /// Reads all output, until no process can write any more.
-fn read(reader: PipeReader, test: &str, is_shown: bool) -> Output {
+fn read(reader: PipeReader, ChildRun { test, is_shown, is_repeat, .. }: ChildRun) -> Output {
     let mut reader = BufReader::new(reader);
     let mut line = Vec::new();
     let mut bytes = Vec::new();
     let mut result = None;
-    let mut has_warned = false;
+    let mut has_warned = is_repeat;
     while let Ok(1..) = reader.read_until(b'\n', &mut line) {
         if let Some(json) = line.strip_prefix(RESULT_MARK.as_bytes()) {
             result = serde_json::from_slice(json).ok();
@@ -227,7 +229,7 @@ fn read(reader: PipeReader, test: &str, is_shown: bool) -> Output {
             && let Some(notice) = busy_loop_notice(&String::from_utf8_lossy(&line))
         {
             // The test may take minutes, so print the warning now instead of at its end.
-            let _ = writeln!(io::stderr(), "warning: {test} is slow: {notice}");
+            let _ = writeln!(io::stderr(), "warning: {} is slow: {notice}", test.name);
             has_warned = true;
         }
         bytes.append(&mut line);

@@ -43,7 +43,7 @@ pub(crate) fn run_all(
     let detail = if args.is_json() || is_shown { Detail::Picture } else { Detail::Verdict };
     let trial = |&(test, replay): &(Test, Replay)| {
         let own = shared.clone();
-        let run = ChildRun { test, replay, detail, is_shown };
+        let run = ChildRun { test, replay, detail, is_shown, is_repeat: false };
         let trial = Trial::ignorable_test(test.name, move || own.run(run))
             .with_ignored_flag(test.is_ignored_for(submission));
         if args.libtest.is_ignored(&trial) {

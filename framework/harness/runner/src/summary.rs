@@ -131,7 +131,9 @@ impl Summary<'_> {
     }
 
     fn repeat(&self, run: ChildRun) -> TestResult {
-        self.progress.during(format!("explaining {}", run.test.name), || run_in_child(run))
+        self.progress.during(format!("explaining {}", run.test.name), || {
+            run_in_child(ChildRun { is_repeat: true, ..run })
+        })
     }
 
     /// The advice after a pass.
