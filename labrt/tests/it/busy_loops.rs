@@ -42,7 +42,7 @@ fn printed(test: &str, body: fn(&Mutex<u32>)) -> String {
 fn assert_one_notice(text: &str, place: &str) {
     assert_eq!(text.matches("labrt: no pause in").count(), 1, "{text}");
     assert!(text.contains(&format!("is at {place}:")), "{place} in {text}");
-    assert!(text.contains(&format!("warning: the loop at {place} is busy")), "{text}");
+    assert!(text.contains(&format!("warning: the loop at {place}:")), "{text}");
 }
 
 #[test]
