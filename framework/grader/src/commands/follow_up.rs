@@ -52,7 +52,7 @@ impl<'a> FollowUp<'a> {
         tests.iter().filter_map(run).collect()
     }
 
-    /// Of the `examples` of all causes, returns those that a replay has told more about. With them in
+    /// Replays some `examples` of causes, and returns them with their wrong writes. With them in
     /// place of the old runs, two causes may turn out to be one.
     pub(crate) fn trace(&self, examples: &[&RunReport]) -> Vec<RunReport> {
         let failures = Vec::from_iter(examples.iter().map(|run| run.failure()));

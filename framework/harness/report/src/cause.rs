@@ -72,7 +72,7 @@ pub fn causes<R: Ord>(failures: &[&Failure], rank: impl Fn(usize) -> R) -> Vec<C
     joined.iter().map(|(_, first, below)| Cause::new(first, below, failures, &rank)).collect()
 }
 
-/// Of the `examples` of all causes, those whose trails are worth a replay: they may show that two causes
+/// Selects the `examples` whose trails are worth a replay, because they may show that two causes
 /// are one. The caller copies the `wrong_write` of each replay, and looks for the causes again.
 pub fn worth_tracing<Run>(examples: Vec<(Run, &Failure)>) -> Vec<Run> {
     const STEPS_MAX: u64 = 100_000;

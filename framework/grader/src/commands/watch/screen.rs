@@ -37,7 +37,7 @@ struct Shared {
     is_closed: AtomicBool,
 }
 
-/// What the plain lines of this round have said.
+/// The state of the plain output in this round.
 struct Logged {
     problem: String,
     began: Instant,

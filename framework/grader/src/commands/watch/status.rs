@@ -1,4 +1,4 @@
-//! What `watch` shows, and its text for a screen of a given size.
+//! The status that `watch` shows, and its text for a screen of a given size.
 
 use colored::Colorize;
 use console::{measure_text_width, truncate_str};
