@@ -41,6 +41,7 @@ impl labapi::Raft for Raft {
             state: Mutex::new(RaftState::restore(persister)),
             committed: Condvar::new(),
         });
+        labapi::extensions::show_state(&server, |server| &server.state);
         let ticker = Arc::clone(&server);
         thread::spawn(move || ticker.ticker());
         let applier = Arc::clone(&server);

@@ -7,13 +7,14 @@ use labrt::time::{Duration, Instant};
 
 use crate::rpc::Entry;
 
-#[derive(Clone, Copy, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Role {
     Follower,
     Candidate,
     Leader,
 }
 
+#[derive(Debug)]
 pub(crate) struct RaftState {
     persister: Arc<Persister>,
     pub(crate) current_term: u64,

@@ -18,6 +18,7 @@ use crate::state::{Role, State};
 const HEARTBEAT_INTERVAL: Duration = Duration::from_millis(100);
 
 /// The state of a leader.
+#[derive(Debug)]
 pub(crate) struct Leader {
     /// `None` if heartbeats are due at once, for example after an election.
     heartbeat_at: Option<Instant>,

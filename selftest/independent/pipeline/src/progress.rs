@@ -11,7 +11,7 @@ const PIPELINE_DEPTH: usize = 16;
 /// How many entries fit into a message. The next message can follow at once.
 const ENTRIES_PER_MESSAGE: usize = 500;
 
-#[derive(Clone)]
+#[derive(Clone, Debug)]
 pub(crate) struct Progress {
     /// Match index: a success has shown that the server has saved everything up to here (C5).
     pub(crate) matched: u64,

@@ -32,6 +32,7 @@ impl labapi::Raft for Raft {
         let state = State::new(me, peers.len(), disk.clone());
         let peers = peers.into_iter().map(RaftClient::new).collect();
         let server = Arc::new(Server::new(peers, state));
+        labapi::extensions::show_state(&server, |server| &server.state);
 
         start_thread("ticker", &server, |server| server.tick());
         start_thread("replicator", &server, |server| server.replicate());

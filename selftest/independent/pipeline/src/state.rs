@@ -12,6 +12,7 @@ use crate::writer::Queue;
 /// (E4).
 const ELECTION_TIMEOUT_MILLIS: std::ops::Range<u64> = 400..1000;
 
+#[derive(Debug)]
 pub(crate) struct State {
     pub(crate) me: usize,
     pub(crate) server_count: usize,
@@ -27,6 +28,7 @@ pub(crate) struct State {
     pub(crate) killed: bool,
 }
 
+#[derive(Debug)]
 pub(crate) enum Role {
     Follower,
     Candidate { votes: usize },

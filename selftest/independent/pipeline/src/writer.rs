@@ -12,13 +12,14 @@ use crate::stable::{Change, Stable};
 
 /// The decisions that are not saved yet. The lock of the state guards them, so their order is the
 /// order of the decisions.
-#[derive(Default)]
+#[derive(Debug, Default)]
 pub(crate) struct Queue {
     pub(crate) changes: Vec<Change>,
     /// Actions that must wait until these changes, and all earlier ones, are saved.
     pub(crate) waiting: Vec<Waiting>,
 }
 
+#[derive(Debug)]
 pub(crate) enum Waiting {
     /// A handler that has its reply ready. If the sender is dropped, the handler must not send the
     /// reply.

@@ -31,6 +31,7 @@ impl labapi::Raft for Raft {
         let peers: Vec<_> = peers.into_iter().map(RaftClient::new).collect();
         let state = RaftState::restore(me, peers.len(), persister);
         let server = Arc::new(Server::new(peers, state));
+        labapi::extensions::show_state(&server, |server| &server.state);
 
         start_thread("ticker".to_owned(), &server, Server::run_ticker);
         start_thread("applier".to_owned(), &server, move |server| server.run_applier(&apply));

@@ -18,7 +18,7 @@ use crate::state::{RaftState, Role};
 const HEARTBEAT_INTERVAL: Duration = Duration::from_millis(120);
 
 /// The leader's knowledge about a peer.
-#[derive(Clone)]
+#[derive(Clone, Debug)]
 pub(crate) struct Progress {
     /// The first entry to send. A guess (C5).
     next_index: u64,

@@ -13,6 +13,7 @@ use crate::replicator::Progress;
 const ELECTION_TIMEOUT_MILLIS: std::ops::Range<u64> = 500..1000;
 
 /// The state that the threads of a server share. Use it only under its lock.
+#[derive(Debug)]
 pub(crate) struct RaftState {
     /// The number of this server, from 0.
     pub(crate) me: usize,
@@ -38,7 +39,7 @@ pub(crate) struct RaftState {
 
 /// The state that survives a crash, except for the snapshot: Figure 2, "Persistent state on all
 /// servers".
-#[derive(Default, Serialize, Deserialize)]
+#[derive(Debug, Default, Serialize, Deserialize)]
 pub(crate) struct SavedState {
     pub(crate) current_term: u64,
     pub(crate) voted_for: Option<usize>,
@@ -46,6 +47,7 @@ pub(crate) struct SavedState {
 }
 
 /// The role of a server in its current term.
+#[derive(Debug)]
 pub(crate) enum Role {
     Follower,
     Candidate {
@@ -58,7 +60,7 @@ pub(crate) enum Role {
 }
 
 /// The conditions on which threads wait.
-#[derive(Default)]
+#[derive(Debug, Default)]
 pub(crate) struct Wakers {
     /// There may be something to deliver.
     pub(crate) applier: Condvar,

@@ -34,6 +34,7 @@ impl labapi::Raft for Raft {
         let mut state = RaftState::new(me, peers.len(), persister, election_timer, heartbeat_now);
         state.restore();
         let server = Arc::new(Server::new(peers, state));
+        labapi::extensions::show_state(&server, |server| &server.state);
 
         let ticker = Arc::clone(&server);
         start_thread("ticker", move || ticker.ticker(&timer_resets));

@@ -19,6 +19,7 @@ struct Store {
 }
 
 /// The state under the lock.
+#[derive(Debug)]
 struct State {
     /// The value and the version of each key.
     map: HashMap<String, Versioned>,
@@ -26,7 +27,9 @@ struct State {
 
 impl labapi::VersionedServer for Server {
     fn make() -> Self {
-        Self { store: Arc::new(Store { state: Mutex::new(State { map: HashMap::new() }) }) }
+        let store = Arc::new(Store { state: Mutex::new(State { map: HashMap::new() }) });
+        labapi::extensions::show_state(&store, |store| &store.state);
+        Self { store }
     }
 
     fn services(&self) -> Vec<Service> {

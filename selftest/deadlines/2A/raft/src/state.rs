@@ -13,6 +13,7 @@ pub(crate) enum Role {
 }
 
 /// The state that the threads of a server share. Use it only under its lock.
+#[derive(Debug)]
 pub(crate) struct RaftState {
     /// The number of this server, from 0.
     pub(crate) me: usize,

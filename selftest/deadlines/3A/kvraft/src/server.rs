@@ -36,6 +36,7 @@ struct Server {
 }
 
 /// The state under the lock.
+#[derive(Debug)]
 struct KvState {
     store: Store,
     waiters: Waiters,
@@ -61,6 +62,7 @@ impl labapi::KvServer for KvServer {
             snapshot_above,
         };
         let server = Arc::new(server);
+        labapi::extensions::show_state(&server, |server| &server.state);
         let applying = Arc::clone(&server);
         thread::spawn(move || applying.run_apply_loop(apply_rx));
         Self { server }

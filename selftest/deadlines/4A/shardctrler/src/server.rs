@@ -32,6 +32,7 @@ struct Server {
 }
 
 /// The state under the lock.
+#[derive(Debug)]
 struct CtrlerState {
     store: Store,
     waiters: Waiters,
@@ -49,6 +50,7 @@ impl labapi::CtrlerServer for CtrlerServer {
             })),
         };
         let server = Arc::new(server);
+        labapi::extensions::show_state(&server, |server| &server.state);
         let applying = Arc::clone(&server);
         thread::spawn(move || applying.run_apply_loop(apply_rx));
         Self { server }

@@ -8,6 +8,7 @@ use crate::balance::balance;
 use crate::rpc::{Operation, Reply, Request};
 
 /// Only the apply loop changes it.
+#[derive(Debug)]
 pub(crate) struct Store {
     /// By number. Never empty.
     configs: Vec<Config>,

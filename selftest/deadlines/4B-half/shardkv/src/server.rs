@@ -40,6 +40,7 @@ pub(crate) struct Server {
 }
 
 /// The state under the lock.
+#[derive(Debug)]
 pub(crate) struct ShardKvState {
     pub(crate) store: Store,
     waiters: Waiters,
@@ -74,6 +75,7 @@ impl labapi::ShardKvServer for ShardKvServer {
             snapshot_above,
         };
         let server = Arc::new(server);
+        labapi::extensions::show_state(&server, |server| &server.state);
         let applying = Arc::clone(&server);
         thread::spawn(move || applying.run_apply_loop(apply_rx));
         server.start_move_threads();

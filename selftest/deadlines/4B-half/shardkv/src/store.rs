@@ -5,14 +5,14 @@ use labapi::{Config, GroupId, NO_GROUP, SHARD_COUNT};
 use crate::rpc::{Reply, Request};
 use crate::shard::Shard;
 
-#[derive(Default)]
+#[derive(Debug, Default)]
 enum ShardState {
     #[default]
     Elsewhere,
     Served(Shard),
 }
 
-#[derive(Default)]
+#[derive(Debug, Default)]
 pub(crate) struct Store {
     config: Config,
     shards: [ShardState; SHARD_COUNT],

@@ -4,6 +4,7 @@ use labrt::channel::{Receiver, Sender, bounded};
 
 use crate::rpc::{Reply, RequestId};
 
+#[derive(Debug)]
 struct Waiter {
     id: RequestId,
     term: u64,
@@ -11,7 +12,7 @@ struct Waiter {
 }
 
 /// A waiter stays until its request is applied or its term ends, even if its handler has given up.
-#[derive(Default)]
+#[derive(Debug, Default)]
 pub(crate) struct Waiters {
     list: Vec<Waiter>,
     watched_term: u64,

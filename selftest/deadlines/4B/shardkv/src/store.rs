@@ -11,7 +11,7 @@ use crate::shard::Shard;
 
 /// A configuration turns `Elsewhere` into `Awaited`, and `Served` into `Elsewhere`. A transfer turns
 /// `Awaited` into `Served`. No shard is "leaving": the source group keeps a frozen copy and goes on.
-#[derive(Default, Serialize, Deserialize)]
+#[derive(Debug, Default, Serialize, Deserialize)]
 enum ShardState {
     #[default]
     Elsewhere,
@@ -20,7 +20,7 @@ enum ShardState {
     Served(Shard),
 }
 
-#[derive(Default, Serialize, Deserialize)]
+#[derive(Debug, Default, Serialize, Deserialize)]
 pub(crate) struct Store {
     config: Config,
     shards: [ShardState; SHARD_COUNT],

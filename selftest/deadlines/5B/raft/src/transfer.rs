@@ -12,6 +12,7 @@ use crate::state::RaftState;
 const TRANSFER_TIMEOUT: Duration = Duration::from_secs(1);
 
 /// While a leader has a transfer, it takes no commands.
+#[derive(Debug)]
 pub(crate) struct Transfer {
     target: usize,
     deadline: Instant,

@@ -9,6 +9,7 @@ use crate::server::Server;
 use crate::state::RaftState;
 
 /// The voters that a leader works toward.
+#[derive(Debug)]
 pub(crate) struct TargetConfig {
     voters: BTreeSet<usize>,
     /// A learner must acknowledge this index before it counts (J5).

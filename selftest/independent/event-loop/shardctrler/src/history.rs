@@ -8,6 +8,7 @@ use crate::balance::balance;
 use crate::rpc::{Operation, Request, RequestId};
 
 /// All configurations, and the requests that made them.
+#[derive(Debug)]
 pub(crate) struct History {
     /// The index of a configuration is its number. Never empty.
     configs: Vec<Config>,

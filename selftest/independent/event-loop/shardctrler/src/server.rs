@@ -31,6 +31,7 @@ struct Server {
 }
 
 /// The state under the lock.
+#[derive(Debug)]
 struct CtrlerState {
     history: History,
     waiters: Vec<Waiter>,
@@ -39,6 +40,7 @@ struct CtrlerState {
 }
 
 /// A handler that waits for a request, and not for an index, which another request may take (K4).
+#[derive(Debug)]
 struct Waiter {
     id: RequestId,
     term: u64,
@@ -55,6 +57,7 @@ impl labapi::CtrlerServer for CtrlerServer {
             raft: Raft::make(peers, me, persister, apply),
             state: Arc::new(Mutex::new(state)),
         });
+        labapi::extensions::show_state(&server, |server| &server.state);
         let applier = Arc::clone(&server);
         thread::spawn(move || applier.apply_all(&deliveries));
         Self { server }

@@ -42,7 +42,7 @@ pub(crate) struct Server {
 }
 
 /// The state under the lock. Only `store` is replicated.
-#[derive(Default)]
+#[derive(Debug, Default)]
 pub(crate) struct ShardKvState {
     pub(crate) store: Store,
     /// The moves for which a thread of this server is at work.
@@ -54,6 +54,7 @@ pub(crate) struct ShardKvState {
 }
 
 /// A handler that waits for a request, and not for an index, which another request may take (K4).
+#[derive(Debug)]
 struct Waiter {
     id: RequestId,
     term: u64,
@@ -85,6 +86,7 @@ impl labapi::ShardKvServer for ShardKvServer {
             persister,
             snapshot_above,
         });
+        labapi::extensions::show_state(&server, |server| &server.state);
         let applier = server.clone();
         let poller = server.clone();
         let mover = server.clone();

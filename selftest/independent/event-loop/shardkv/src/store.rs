@@ -21,7 +21,7 @@ pub(crate) enum Command {
 }
 
 /// A group's state of one shard.
-#[derive(Default, Serialize, Deserialize)]
+#[derive(Debug, Default, Serialize, Deserialize)]
 enum Shard {
     #[default]
     Elsewhere,
@@ -36,7 +36,7 @@ enum Shard {
 ///
 /// The group stays in a configuration until its moves have ended. So every open move belongs to
 /// the present configuration, and all moves of earlier ones are over.
-#[derive(Default, Serialize, Deserialize)]
+#[derive(Debug, Default, Serialize, Deserialize)]
 pub(crate) struct Store {
     config: Config,
     shards: [Shard; SHARD_COUNT],

@@ -8,6 +8,7 @@ use crate::balance::balance;
 use crate::rpc::{Operation, Request};
 
 /// Everything that follows from the log.
+#[derive(Debug)]
 pub(crate) struct History {
     /// Each configuration is at the index of its number. Never empty.
     configs: Vec<Config>,

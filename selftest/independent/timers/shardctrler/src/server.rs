@@ -31,6 +31,7 @@ struct Server {
 }
 
 /// The state under the lock.
+#[derive(Debug)]
 struct CtrlerState {
     history: History,
     waiters: Waiters,
@@ -48,6 +49,7 @@ impl labapi::CtrlerServer for CtrlerServer {
             raft: Raft::make(peers, me, persister, apply),
             state: Mutex::new(state),
         });
+        labapi::extensions::show_state(&server, |server| &server.state);
         let applier = Arc::clone(&server);
         thread::spawn(move || applier.apply_loop(&deliveries));
         Self { server }

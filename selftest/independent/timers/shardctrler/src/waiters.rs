@@ -6,11 +6,12 @@ use crate::rpc::{Reply, RequestId};
 
 /// The waiting handlers. One that has given up stays here until its request is applied or its term
 /// ends.
-#[derive(Default)]
+#[derive(Debug, Default)]
 pub(crate) struct Waiters {
     waiters: Vec<Waiter>,
 }
 
+#[derive(Debug)]
 struct Waiter {
     /// An index would not do, because another request may take it (K4).
     id: RequestId,

@@ -42,7 +42,7 @@ pub(crate) struct Server {
 }
 
 /// The state under the lock. Only `store` is replicated.
-#[derive(Default)]
+#[derive(Debug, Default)]
 pub(crate) struct ShardKvState {
     pub(crate) store: Store,
     /// The steps that this server has put into the log and not yet applied, each with its term.
@@ -76,6 +76,7 @@ impl labapi::ShardKvServer for ShardKvServer {
             persister,
             snapshot_above,
         });
+        labapi::extensions::show_state(&server, |server| &server.state);
         let applier = Arc::clone(&server);
         thread::spawn(move || applier.apply_loop(&deliveries));
         let poller = Arc::clone(&server);

@@ -31,7 +31,7 @@ pub(crate) enum Step {
 }
 
 /// Names a step without its contents.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum StepId {
     Adopt(u64),
     Install(MoveId),
@@ -56,7 +56,7 @@ pub(crate) type Servers = Vec<String>;
 pub(crate) type MovesByGroup = BTreeMap<Servers, Vec<MoveId>>;
 
 /// Everything that follows from the log. A snapshot is exactly this (M9).
-#[derive(Default, Serialize, Deserialize)]
+#[derive(Debug, Default, Serialize, Deserialize)]
 pub(crate) struct Store {
     config: Config,
     /// The shards that the group owns and has.
@@ -69,7 +69,7 @@ pub(crate) struct Store {
 }
 
 /// A shard as it was after the giver's last write (M4).
-#[derive(Serialize, Deserialize)]
+#[derive(Debug, Serialize, Deserialize)]
 struct Frozen {
     receiver: Servers,
     shard: Shard,
