@@ -16,6 +16,12 @@ async function pageAddress(cluster) {
   throw new Error("the cluster has printed no address");
 }
 
+function start(t, size, port) {
+  const cluster = spawn("./grade.sh", ["cluster", `${size}`, "--http", `${port}`, "--timeout", "2"], { stdio: ["ignore", "pipe", "inherit"] });
+  t.after(() => cluster.kill("SIGCONT") && cluster.kill());
+  return cluster;
+}
+
 const PROJECTOR = { width: 1280, height: 720 };
 
 /**
@@ -24,8 +30,7 @@ const PROJECTOR = { width: 1280, height: 720 };
  * @param {number} size
  */
 async function open(t, size) {
-  const cluster = spawn("./grade.sh", ["cluster", `${size}`, "--http", "0", "--timeout", "2"], { stdio: ["ignore", "pipe", "inherit"] });
-  t.after(() => cluster.kill());
+  const cluster = start(t, size, 0);
   const address = await pageAddress(cluster);
   const browser = await launch();
   t.after(() => browser.close());
@@ -153,7 +158,7 @@ test("the page of a cluster", { timeout: 180_000 }, async t => {
     await page.getByText("No majority is running and connected").waitFor();
     await page.getByRole("button", { name: "Heal" }).click();
     assert.equal(await insist(follower, "Get", "x"), '"old"');
-    assert.equal(await page.locator(".split").count(), 0);
+    await page.locator(".split").first().waitFor({ state: "detached" });
   });
 
   await t.test("a value survives the death of all servers", async () => {
@@ -193,5 +198,83 @@ test("the page of a cluster", { timeout: 180_000 }, async t => {
   await t.test("the page says when its cluster has ended", async () => {
     cluster.kill("SIGINT");
     await page.getByText("The cluster does not answer").waitFor();
+  });
+});
+
+test("the page shows what happened, in its order and as it was typed", { timeout: 180_000 }, async t => {
+  const { cluster, address, page, card, press, shows, leader, operate, insist } = await open(t, 3);
+  const operations = page.locator("#operations tr");
+  const left = async locator => (await locator.boundingBox()).x;
+
+  await t.test("a short entry is shown whole", async () => {
+    await insist(await leader(), "Put", "greeting", "hello");
+    const text = page.locator(".committed span", { hasText: "Put greeting hello" }).first();
+    assert.ok(await text.evaluate(it => it.scrollWidth <= it.clientWidth));
+  });
+
+  await t.test("the operations of all servers keep their order after a reload", async () => {
+    for (const [server, name] of [["2", "Put"], ["1", "Append"], ["0", "Get"]]) await insist(server, name, "y", "1");
+    await page.reload();
+    await operations.nth(3).waitFor();
+    assert.deepEqual((await operations.locator("td:first-child").allInnerTexts()).slice(0, 3), ["server 0", "server 1", "server 2"]);
+  });
+
+  await t.test("spaces stay, and a right-to-left key comes before its value", async () => {
+    await insist("0", "Put", "a  b", "1");
+    for (const table of ["#operations", "#logs"]) assert.match(await page.locator(`${table} bdi`, { hasText: "a b" }).first().innerText(), /a {2}b/);
+    await insist("0", "Put", "שלום", "123");
+    for (const place of ["#answer", "#operations", "#logs"]) {
+      const word = text => page.locator(`${place} bdi`, { hasText: text }).first();
+      assert.ok(await left(word("שלום")) < await left(word("123")), place);
+    }
+  });
+
+  await t.test("the names of the servers stay in view in a small window", async () => {
+    await page.setViewportSize({ width: 800, height: 600 });
+    await page.locator(".wide").evaluate(it => it.scrollTo({ left: it.scrollWidth }));
+    assert.ok(await left(page.locator("#logs th", { hasText: "Server 0" })) >= 0);
+    await page.setViewportSize(PROJECTOR);
+  });
+
+  await t.test("a double click cuts a server off once", async () => {
+    const place = await card(0).getByRole("button", { name: "Cut off" }).boundingBox();
+    await page.mouse.move(place.x + 5, place.y + 5);
+    for (const clickCount of [1, 2]) {
+      await page.mouse.down({ clickCount });
+      await page.mouse.up({ clickCount });
+      await shows(0, "cut off");
+    }
+    assert.match(await page.locator("#answer").textContent(), /^cut off/);
+    await press(0, "Reconnect");
+  });
+
+  await t.test("two restarts at once keep the log", async () => {
+    for (let round = 0; round < 10; round++) {
+      await Promise.all([1, 2].map(() => fetch(`${address}servers/1/restart`, { method: "POST" })));
+      const servers = await (await fetch(`${address}servers`)).json();
+      assert.match(JSON.stringify(servers[1].inside), /"123"/);
+    }
+  });
+
+  await t.test("an error follows a long value, and waiting requests do not freeze the page", async () => {
+    for (const server of [1, 2]) await press(server, "Kill");
+    await shows(2, "down");
+    assert.match(await operate("2", "Put", "x", "v".repeat(320)), /^no effect/);
+    assert.ok(await page.locator("#answer").evaluate(it => it.scrollHeight <= it.clientHeight));
+    await page.locator("#server").selectOption("0");
+    await page.locator("#put").evaluate(put => [...Array(8)].forEach(() => put.click()));
+    await page.locator(".under-way").nth(3).waitFor();
+    assert.doesNotMatch(await page.locator("#operations").textContent(), /[2-9]\.\d sunder way/, "before any request has timed out");
+  });
+
+  await t.test("a suspended cluster is out of date, and a new one begins empty", async () => {
+    cluster.kill("SIGSTOP");
+    await page.getByText("The cluster does not answer").waitFor();
+    cluster.kill("SIGCONT");
+    cluster.kill("SIGINT");
+    await once(cluster, "exit");
+    await pageAddress(start(t, 3, new URL(address).port));
+    await page.getByText(/Server \d leads/).waitFor();
+    assert.equal(await operations.count(), 0);
   });
 });

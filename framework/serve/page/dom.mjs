@@ -40,6 +40,15 @@ export function make(tag, className, ...children) {
 }
 
 /**
+ * Joins words with spaces. Each word is isolated, so that right-to-left text cannot change their order.
+ * @param {string[]} words
+ * @returns {(Node | string)[]}
+ */
+export function joined(words) {
+  return words.flatMap(word => [" ", make("bdi", "", word)]).slice(1);
+}
+
+/**
  * Sets the children of an element. Like `write`, it replaces only those that differ.
  * @param {Element} parent
  * @param {Element[]} children

@@ -1,6 +1,6 @@
 // The table of the logs: a row for each server, and a column for each index.
 
-import { colour, fill, make } from "./dom.mjs";
+import { colour, fill, joined, make } from "./dom.mjs";
 
 const COLUMNS = 7;
 
@@ -44,10 +44,10 @@ function chooseIndexes(logs) {
  * @returns {HTMLElement}
  */
 function box(entry, className, state) {
-  const command = entry.command ?? "?";
+  const command = entry.command ?? ["?"];
   const element = make("div", `${className} ${colour(entry.term)}`,
-    make("b", "", `term ${entry.term}`), make("span", "", command));
-  element.title = `${command}, of term ${entry.term}: ${state}`;
+    make("b", "", `term ${entry.term}`), make("span", "", ...joined(command)));
+  element.title = `${command.join(" ")}, of term ${entry.term}: ${state}`;
   return element;
 }
 
@@ -92,7 +92,7 @@ function snapshotCell(log) {
 }
 
 /**
- * @param {Element} table
+ * @param {HTMLElement} table
  * @param {Server[]} servers
  */
 export function showLogs(table, servers) {
@@ -106,6 +106,8 @@ export function showLogs(table, servers) {
     make("th", "", `Server ${number}`, make("span", "", `commit index ${log.commit_index ?? "?"}`)),
     snapshotCell(log),
     ...indexes.map(index => cell(log, index))));
+  const widened = new Set(logs.flatMap(log => log.overwritten?.index ?? []));
+  table.style.setProperty("--columns", `${indexes.length + widened.size}`);
   const width = table.scrollWidth;
   fill(table, [make("tr", "", make("th", "", "Log index"), make("th", ""), ...headings), ...rows]);
   if (table.scrollWidth !== width) table.closest(".wide")?.scrollTo({ left: table.scrollWidth });

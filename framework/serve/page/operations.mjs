@@ -1,13 +1,13 @@
 // The table of the clerks' operations, from any client. One that is under way may still take effect.
 
-import { fill, make } from "./dom.mjs";
+import { fill, joined, make } from "./dom.mjs";
 
 const ENDED_MAX = 6;
 
 /** @typedef {Operation & {server: number, process: number}} Row */
 
 /**
- * The operations, oldest first. The page keeps them, because a server forgets its operations when
+ * The operations. The page keeps them, because a server forgets its operations when
  * it restarts.
  * @type {Map<string, Row>}
  */
@@ -21,21 +21,13 @@ function update(servers) {
     for (const operation of inside?.operations ?? []) {
       const key = `${process} ${operation.number}`;
       listed.add(key);
-      // Insert an operation again when it ends, so that it moves to the top of the table.
-      if (rows.get(key)?.result !== operation.result) rows.delete(key);
       rows.set(key, { ...operation, server, process });
     }
   });
-  const kept = new Set([...rows.keys()].slice(-ENDED_MAX));
   for (const [key, row] of rows) {
-    if (listed.has(key)) continue;
-    if (row.result === null && servers[row.server]?.process !== row.process) {
-      rows.delete(key);
-      kept.add(key);
-      rows.set(key, { ...row, result: "outcome unknown: its server has ended" });
-    } else if (row.result === null || !kept.has(key)) {
-      rows.delete(key);
-    }
+    if (listed.has(key) || row.result !== null) continue;
+    if (servers[row.server].process === row.process) rows.delete(key);
+    else rows.set(key, { ...row, at_us: Date.now() * 1000, result: "outcome unknown: its server has ended" });
   }
 }
 
@@ -45,12 +37,13 @@ function update(servers) {
  */
 export function showOperations(table, servers) {
   update(servers);
-  const newestFirst = [...rows.values()].reverse();
-  const underWay = newestFirst.filter(row => row.result === null);
-  const ended = newestFirst.filter(row => row.result !== null).slice(0, ENDED_MAX);
-  fill(table, [...underWay, ...ended].map(row => make("tr", row.result === null ? "under-way" : "",
+  const newestFirst = [...rows].sort(([, one], [, other]) => other.at_us - one.at_us);
+  const underWay = newestFirst.filter(([, row]) => row.result === null);
+  const ended = newestFirst.filter(([, row]) => row.result !== null);
+  for (const [key] of ended.splice(ENDED_MAX)) rows.delete(key);
+  fill(table, [...underWay, ...ended].map(([, row]) => make("tr", row.result === null ? "under-way" : "",
     make("td", "", `server ${row.server}`),
-    make("td", "", row.words),
+    make("td", "", ...joined(row.words)),
     make("td", "time", row.millis < 1000 ? `${row.millis} ms` : `${(row.millis / 1000).toFixed(1)} s`),
     make("td", "", row.result ?? "under way: its clerk is still trying"))));
 }

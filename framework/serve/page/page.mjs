@@ -1,13 +1,19 @@
 // The live page of a cluster.
-/* global document, fetch, setTimeout, HTMLButtonElement, HTMLElement, HTMLFormElement, HTMLInputElement,
-   HTMLSelectElement, HTMLTemplateElement, Option */
+/* global document, fetch, location, setTimeout, AbortController, AbortSignal,
+   HTMLButtonElement, HTMLElement, HTMLFormElement, HTMLInputElement, HTMLSelectElement, HTMLTemplateElement, Option */
 
-import { colour, fill, find, make, write } from "./dom.mjs";
+import { colour, fill, find, joined, make, write } from "./dom.mjs";
 import { showLogs } from "./logs.mjs";
 import { showOperations } from "./operations.mjs";
 import { roleOf } from "./roles.mjs";
 
 const REFRESH_MILLIS = 200;
+/** The cluster itself waits up to 2 s for its servers. */
+const TIMEOUT_MILLIS = 3000;
+/** A browser opens only six connections to one address, and the refresh needs one of them. */
+const WAITING_MAX = 4;
+/** The most characters of a key or a value that the line of an answer repeats. */
+const ECHO_MAX = 40;
 
 const cards = find(document, "#servers", HTMLElement);
 const form = find(document, "#operation", HTMLFormElement);
@@ -17,25 +23,51 @@ const valueField = find(form, "#value", HTMLInputElement);
 const answer = find(document, "#answer", HTMLElement);
 
 /**
+ * The requests without an answer, oldest first.
+ * @type {Set<AbortController>}
+ */
+const waiting = new Set();
+/**
+ * The cluster that the page shows.
+ * @type {number | undefined}
+ */
+let cluster;
+
+/**
  * Sends a request, and shows its answer, unless a later request has taken its place.
- * @param {string} label
+ * @param {string[]} label
  * @param {string} method
  * @param {string} path
  * @param {string} [body]
  */
 async function send(label, method, path, body) {
-  const line = make("span", "", `${label} → waiting …`);
-  answer.replaceChildren(line);
+  const line = make("span", "", "waiting …");
+  answer.replaceChildren(...joined(label), " → ", line);
+  // The clerk of an abandoned request goes on, and the table of operations shows its result.
+  const [oldest] = waiting;
+  if (waiting.size >= WAITING_MAX && waiting.delete(oldest)) oldest.abort();
+  const request = new AbortController();
+  waiting.add(request);
   let outcome;
   try {
-    const response = await fetch(path, { method, body });
+    const response = await fetch(path, { method, body, signal: request.signal });
     const text = await response.text();
     if (!response.ok) outcome = `${text.trim()} (${response.status})`;
     else outcome = method === "GET" ? `"${text}"` : "done";
   } catch {
     outcome = "outcome unknown: the cluster does not answer";
   }
-  line.textContent = `${label} → ${outcome}`;
+  waiting.delete(request);
+  line.textContent = outcome;
+}
+
+/**
+ * @param {string} text
+ * @returns {string}
+ */
+function quoted(text) {
+  const symbols = [...text];
+  return `"${symbols.slice(0, ECHO_MAX).join("")}${symbols.length > ECHO_MAX ? "..." : ""}"`;
 }
 
 /**
@@ -49,7 +81,10 @@ function addCard(number) {
   card.setAttribute("aria-label", `Server ${number}`);
   for (const button of card.querySelectorAll("button")) {
     const label = `${button.textContent?.toLowerCase()} server ${number}`;
-    button.addEventListener("click", () => send(label, "POST", `servers/${number}/${button.value}`));
+    button.addEventListener("click", click => {
+      // The second click of a double click may hit the button that has replaced this one.
+      if (click.detail < 2) send([label], "POST", `servers/${number}/${button.value}`);
+    });
   }
   cards.append(card);
   chosenServer.add(new Option(`server ${number}`, String(number)));
@@ -110,17 +145,16 @@ function summary(servers) {
 async function refresh() {
   try {
     /** @type {Server[]} */
-    const servers = await (await fetch("servers")).json();
-    // The user may have started a smaller cluster at the same address.
-    while (servers.length < cards.children.length) cards.lastElementChild?.remove();
-    chosenServer.length = cards.children.length;
+    const servers = await (await fetch("servers", { signal: AbortSignal.timeout(TIMEOUT_MILLIS) })).json();
+    cluster ??= servers[0].cluster;
+    if (cluster !== servers[0].cluster) return location.reload();
     servers.forEach(show);
     showLogs(find(document, "#logs tbody", HTMLElement), servers);
     showOperations(find(document, "#operations tbody", HTMLElement), servers);
     write(document, "#summary", summary(servers));
     find(document, "main", HTMLElement).classList.remove("stale");
   } catch {
-    write(document, "#summary", "The cluster does not answer. Has ./grade.sh cluster ended?");
+    write(document, "#summary", "The cluster does not answer. Is ./grade.sh cluster still running?");
     find(document, "main", HTMLElement).classList.add("stale");
   }
   setTimeout(refresh, REFRESH_MILLIS);
@@ -132,18 +166,18 @@ form.addEventListener("submit", event => {
   if (!(button instanceof HTMLButtonElement)) return;
   const [server, key] = [chosenServer.value, keyField.value];
   const value = button.value === "GET" ? undefined : valueField.value;
-  const label = `${button.textContent?.toLowerCase()} "${key}"${value === undefined ? "" : ` "${value}"`}`;
-  send(`${label} at server ${server}`, button.value, `servers/${server}/kv?${encodeURIComponent(key)}`, value);
+  const texts = (value === undefined ? [key] : [key, value]).map(quoted);
+  send([`${button.textContent?.toLowerCase()}`, ...texts, `at server ${server}`], button.value, `servers/${server}/kv?${encodeURIComponent(key)}`, value);
 });
 
 find(document, "#split", HTMLButtonElement).addEventListener("click", () => {
   const boxes = [...cards.children].map(card => find(card, "input", HTMLInputElement));
   const side = boxes.flatMap((box, number) => box.checked ? [number] : []).join(", ");
   boxes.forEach(box => box.checked = false);
-  send(`split ${side || "no server"} from the rest`, "POST", "split", side);
+  send([`split ${side || "no server"} from the rest`], "POST", "split", side);
 });
 
-find(document, "#heal", HTMLButtonElement).addEventListener("click", () => send("heal the network", "POST", "heal"));
+find(document, "#heal", HTMLButtonElement).addEventListener("click", () => send(["heal the network"], "POST", "heal"));
 
 // In this field, Enter means Put. By default it would press the first button, Get, which ignores
 // the value.

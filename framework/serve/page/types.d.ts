@@ -1,6 +1,7 @@
 // The answer of `/servers`. The Rust types are in `src/cluster/servers.rs` and `src/inside/`.
 
 interface Server {
+  cluster: number;
   port: number;
   process: number | null;
   is_cut_off: boolean;
@@ -21,12 +22,13 @@ interface Log {
 
 interface Entry {
   term: number;
-  command: string | null;
+  command: string[] | null;
 }
 
 interface Operation {
   number: number;
-  words: string;
+  words: string[];
+  at_us: number;
   millis: number;
   result: string | null;
 }

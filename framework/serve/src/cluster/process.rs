@@ -65,7 +65,9 @@ impl Process {
         command.args(&self.args).args(self.is_cut_off.then_some("--cut-off"));
         command.args(self.apart.iter().map(|server| format!("--apart={server}")));
         if self.is_shown {
-            let log = self.inside.take().map(|inside| inside.log).unwrap_or_default();
+            // The log stays here too, because the new process may be killed before it reports one.
+            self.inside.iter_mut().for_each(Inside::keep_only_log);
+            let log = self.inside.as_ref().map(|inside| inside.log.clone()).unwrap_or_default();
             command.arg("--shown").arg(serde_json::to_string(&log)?);
         }
         command.stdin(Stdio::piped()).stdout(log.try_clone()?).stderr(log);

@@ -41,6 +41,8 @@ pub(crate) struct Cluster {
 /// A server as the page shows it.
 #[derive(Debug, Serialize)]
 pub(super) struct View {
+    /// The process ID of the cluster. Another cluster may later have the same address.
+    cluster: u32,
     port: u16,
     process: Option<u32>,
     is_cut_off: bool,
@@ -201,6 +203,7 @@ impl Cluster {
             let exit_reason = self.exit_reason(server);
             let process = self.processes[server].lock();
             View {
+                cluster: std::process::id(),
                 port: self.ports[server],
                 process: process.id(),
                 is_cut_off: process.is_cut_off,

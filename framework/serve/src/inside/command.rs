@@ -4,20 +4,22 @@ use lab_messages::{Command, in_brief};
 use labgob::Value;
 
 const CHARS_MAX: usize = 40;
+const WORDS_MAX: usize = 5;
 const DEPTH_MAX: usize = 8;
 
 /// Describes a command by its variant names and its strings, such as `Put x 1`. Numbers are left
 /// out, because they are mostly IDs.
-pub(super) fn describe(command: Command<'_>) -> String {
+pub(super) fn describe(command: Command<'_>) -> Vec<String> {
     if command.is_blank() {
-        return "blank".to_owned();
+        return vec!["blank".to_owned()];
     }
     let Ok(value) = Value::parse(command.bytes()) else {
-        return format!("{} bytes", command.bytes().len());
+        return vec![format!("{} bytes", command.bytes().len())];
     };
     let mut words = Vec::new();
     collect_words(value, DEPTH_MAX, &mut words);
-    if words.is_empty() { in_brief(value) } else { shortened(&words.join(" ")) }
+    words.truncate(WORDS_MAX);
+    if words.is_empty() { vec![in_brief(value)] } else { words }
 }
 
 fn collect_words(value: Value<'_>, depth: usize, words: &mut Vec<String>) {
@@ -64,7 +66,7 @@ mod tests {
     }
 
     fn described(command: &impl Serialize) -> String {
-        describe(Command::Plain(&labgob::to_bytes(command).expect("it can be encoded")))
+        describe(Command::Plain(&labgob::to_bytes(command).expect("it can be encoded"))).join(" ")
     }
 
     #[test]
@@ -76,10 +78,10 @@ mod tests {
         );
         assert_eq!(
             described(&Kind::Put("x", "é".repeat(999))),
-            format!("Put x {}...", "é".repeat(34))
+            format!("Put x {}...", "é".repeat(CHARS_MAX))
         );
         assert_eq!(described(&(1, 2)), "[1, 2]");
-        assert_eq!(describe(Command::Plain(b"\xc1 no labgob")), "11 bytes");
-        assert_eq!(describe(Command::Plain(b"")), "blank");
+        assert_eq!(describe(Command::Plain(b"\xc1 no labgob")), ["11 bytes"]);
+        assert_eq!(describe(Command::Plain(b"")), ["blank"]);
     }
 }

@@ -45,7 +45,7 @@ struct Overwritten {
 struct Entry {
     term: u64,
     /// The command's description. `None` if messages have only given the entry's index and term.
-    command: Option<String>,
+    command: Option<Vec<String>>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -164,7 +164,7 @@ impl Log {
         self.trim();
     }
 
-    fn has(&mut self, id: EntryId, command: impl FnOnce() -> Option<String>) {
+    fn has(&mut self, id: EntryId, command: impl FnOnce() -> Option<Vec<String>>) {
         if id.index == 0 {
             return;
         }

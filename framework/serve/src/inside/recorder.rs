@@ -22,6 +22,14 @@ pub(crate) struct Inside {
     variables: BTreeMap<String, String>,
 }
 
+impl Inside {
+    /// Forgets everything that ends with the server's process.
+    pub(crate) fn keep_only_log(&mut self) {
+        self.operations.clear();
+        self.variables.clear();
+    }
+}
+
 #[derive(Debug, Default)]
 pub(crate) struct Recorder {
     log: Mutex<Log>,
@@ -66,10 +74,10 @@ impl Recorder {
     /// value of a read.
     pub(crate) fn operates(
         &self,
-        text: String,
+        words: Vec<String>,
         operate: impl FnOnce() -> Option<String>,
     ) -> Option<String> {
-        let number = self.operations.lock().begin(text);
+        let number = self.operations.lock().begin(words);
         let read = operate();
         let result = read.as_deref().map(|value| format!("read \"{}\"", shortened(value)));
         self.operations.lock().end(number, result.unwrap_or_else(|| "done".to_owned()));

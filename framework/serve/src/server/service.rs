@@ -26,12 +26,12 @@ pub(super) enum Operation {
 }
 
 impl Operation {
-    fn describe(&self, key: &str) -> String {
-        let key = shortened(key);
+    fn describe(&self, key: &str) -> Vec<String> {
+        let quoted = |text: &str| format!("\"{}\"", shortened(text));
         match self {
-            Self::Get => format!("get \"{key}\""),
-            Self::Put(value) => format!("put \"{key}\" \"{}\"", shortened(value)),
-            Self::Append(value) => format!("append \"{key}\" \"{}\"", shortened(value)),
+            Self::Get => vec!["get".to_owned(), quoted(key)],
+            Self::Put(value) => vec!["put".to_owned(), quoted(key), quoted(value)],
+            Self::Append(value) => vec!["append".to_owned(), quoted(key), quoted(value)],
         }
     }
 }
