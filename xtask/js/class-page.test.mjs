@@ -27,11 +27,25 @@ test("links lead from the class to a picture, and each page fits a phone", async
   assert.equal(await heading(), "Results of the class");
   await assertFits("the class page");
 
-  await follow(page.locator("tbody").getByRole("link").first());
+  const isCut = heading => heading.scrollWidth > heading.clientWidth;
+  for (const part of await page.locator(".part").all()) assert.ok(!await part.evaluate(isCut), await part.textContent());
+
+  await page.locator("#causes button").first().click();
+  const found = await page.locator("#count").textContent();
+  assert.match(found, /^[1-9]\d* of /, "a cause selects its submissions");
+  await page.getByLabel("Search").fill("nobody has this name");
+  await follow(page.getByRole("link", { name: "example" }).first());
+  await page.goBack();
+  await page.locator("#count", { hasText: /^0 of / }).waitFor();
+  await page.getByLabel("Search").clear();
+
+  await follow(page.locator("#submissions").getByRole("link").first());
   assert.equal(await heading(), student);
   await assertFits("the report");
 
-  await follow(page.getByRole("link").first());
+  const link = page.getByRole("link").first();
+  assert.ok((await link.boundingBox()).y < PHONE.height, "the link to the picture is on the first screen");
+  await follow(link);
   assert.equal((await heading()).split(" ")[0], failedTest);
   await assertFits("the picture");
   const height = await page.locator("#story").evaluate(story => story.clientHeight);

@@ -11,7 +11,7 @@ const find = (id) => document.getElementById(id);
 const counted = (count, thing) => `${count} ${thing}${count === 1 ? "" : "s"}`;
 const number = (points) => String(Math.round(points * 100) / 100);
 
-const { assignment, parts, roster, points_max: pointsMax, submissions, rules, notes } = JSON.parse(find("class").textContent);
+const { assignment, parts, roster, points_max: pointsMax, submissions, causes, notes } = JSON.parse(find("class").textContent);
 find("assignment").textContent = assignment;
 const tests = parts.flatMap((part) => part.tests.map((test) => `${part.part}::${test}`));
 
@@ -131,38 +131,6 @@ function showHistogram() {
   find("histogram").append(...bars);
 }
 
-function showRules() {
-  if (rules.length === 0) {
-    const hasFailure = submissions.some(({ tests }) => tests.some(({ passed, counted }) => passed < counted));
-    return find("rules").append(hasFailure ? "No failure proves a broken rule. The reports have the symptoms." : "No run broke a rule.");
-  }
-  const lines = rules.map(({ rule, meaning, submissions, runs }) => {
-    const button = make("button", { type: "button", title: `show the submissions that broke ${rule}` }, rule);
-    button.addEventListener("click", () => search(rule));
-    const numbers = [submissions, runs].map((count) => make("td", { className: "number" }, String(count)));
-    return make("tr", {}, make("td", {}, button), make("td", {}, meaning), ...numbers);
-  });
-  const head = ["rule", "meaning", "submissions", "runs"].map((title, at) =>
-    make("th", { scope: "col", className: at < 2 ? "" : "number" }, title),
-  );
-  find("rules").append(make("table", {}, make("thead", {}, make("tr", {}, ...head)), make("tbody", {}, ...lines)));
-}
-
-function search(words) {
-  if (words !== undefined) find("search").value = words;
-  const wanted = find("search").value.trim().toLowerCase();
-  const isRule = rules.some(({ rule }) => rule.toLowerCase() === wanted);
-  for (const { submission, row } of rows) {
-    const { name, status, roster, rules } = submission;
-    const isFound = isRule
-      ? rules.some((rule) => rule.toLowerCase() === wanted)
-      : [name, status, ...roster].join("\n").toLowerCase().includes(wanted);
-    row.hidden = !isFound;
-  }
-  const shown = rows.filter(({ row }) => !row.hidden).length;
-  find("count").textContent = wanted ? `${shown} of ${counted(rows.length, "submission")}` : "";
-}
-
 function onKey(event) {
   if (event.ctrlKey || event.metaKey || event.altKey) return;
   if (event.key === "/" && event.target !== find("search")) {
@@ -180,11 +148,10 @@ function onKey(event) {
 find("notes").append(...notes.map((note) => make("li", {}, note)));
 showTable();
 showHistogram();
-showRules();
+showCauses(causes, rows);
 const average = judged.reduce((sum, points) => sum + points, 0) / Math.max(1, judged.length);
 const isScaled = submissions.some(({ counts, points, points_in_average }) => counts && points !== points_in_average);
 find("summary").textContent =
   `${counted(judged.length, "submission")}, ${number(average)} of ${pointsMax} points on average` +
   (isScaled ? `. The average and the histogram scale the points of a partly excused student to ${pointsMax}.` : "");
-find("search").addEventListener("input", () => search());
 document.addEventListener("keydown", onKey);

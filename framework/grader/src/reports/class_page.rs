@@ -5,15 +5,14 @@ use std::collections::BTreeMap;
 use serde_json::{Value, json};
 
 use super::{
-    assignment, class_maximum, counts_in_average, late_penalty_text, mixed, points_in_average,
-    roster_columns, similarity,
+    assignment, class_causes, class_maximum, counts_in_average, late_penalty_text, mixed,
+    points_in_average, roster_columns, similarity,
 };
 use crate::results::{Passes, Report};
-use crate::run::report::RunReport;
 
 const PAGE: &str = include_str!("class_page.html");
 const STYLE: &str = include_str!("class_page.css");
-const SCRIPT: &str = include_str!("class_page.js");
+const SCRIPT: &str = concat!(include_str!("class_causes.js"), include_str!("class_page.js"));
 
 /// The whole page.
 pub(crate) fn page(reports: &[Report]) -> String {
@@ -67,7 +66,7 @@ fn class(reports: &[Report]) -> Value {
         "points_max": columns.points_max,
         "submissions": reports.iter().map(|report| submission(report, &columns)).collect::<Vec<_>>(),
         "notes": mixed::sentences(reports),
-        "rules": broken_rules(reports),
+        "causes": class_causes::causes(reports),
     })
 }
 
@@ -94,39 +93,5 @@ fn submission(report: &Report, columns: &Columns<'_>) -> Value {
         "lateness": late_penalty_text(report),
         "points_undecided": report.score.points_undecided,
         "tests": passes.collect::<Vec<_>>(),
-        "rules": failures_by_rule(report).into_keys().collect::<Vec<_>>(),
     })
-}
-
-/// The failed runs of a submission that name a rule.
-fn failures_by_rule(report: &Report) -> BTreeMap<&str, Vec<&RunReport>> {
-    let mut failures = BTreeMap::<&str, Vec<&RunReport>>::new();
-    for run in report.runs().filter(|run| run.verdict.is_failure()) {
-        if let Some(rule) = &run.rule {
-            failures.entry(rule).or_default().push(run);
-        }
-    }
-    failures
-}
-
-/// Each broken rule, with its submissions and runs. The rule that most submissions break is first.
-fn broken_rules(reports: &[Report]) -> Vec<Value> {
-    let mut rules = BTreeMap::<&str, (usize, Vec<&RunReport>)>::new();
-    for (rule, runs) in reports.iter().flat_map(failures_by_rule) {
-        let (submissions, all) = rules.entry(rule).or_default();
-        *submissions += 1;
-        all.extend(runs);
-    }
-    let mut rules: Vec<_> = rules.into_iter().collect();
-    rules.sort_by_key(|(_, (submissions, runs))| std::cmp::Reverse((*submissions, runs.len())));
-    let line = |(rule, (submissions, runs)): (&str, (usize, Vec<&RunReport>))| {
-        let meaning = runs.iter().find_map(|run| meaning(run)).unwrap_or_default();
-        json!({ "rule": rule, "meaning": meaning, "submissions": submissions, "runs": runs.len() })
-    };
-    rules.into_iter().map(line).collect()
-}
-
-/// The sentence of the rule that `run` proves to be broken.
-fn meaning(run: &RunReport) -> Option<String> {
-    run.failure().broken.as_ref().map(|rule| rule.text.clone()).filter(|text| !text.is_empty())
 }

@@ -7,6 +7,7 @@ pub(crate) mod autolab;
 pub(crate) mod caveats;
 pub(crate) mod changes;
 pub(crate) mod class;
+mod class_causes;
 mod class_page;
 mod classroom50;
 pub(crate) mod closing;

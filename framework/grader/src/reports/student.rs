@@ -104,17 +104,14 @@ fn failure_text(run: &RunReport, is_hidden: bool) -> String {
 fn cause_blocks(cause: &Cause<'_>) -> Vec<Block> {
     let is_hidden =
         cause.costs.iter().any(|it| it.test.is_hidden && it.first.test == cause.example.test);
-    let mut blocks = vec![
-        Block::Paragraph(format!(
-            "Its failures cost {}. This is the simplest one:",
-            penalty(&cause.costs)
-        )),
-        Block::Code(failure_text(cause.example, is_hidden)),
-    ];
+    let cost = penalty(&cause.costs);
+    let mut blocks =
+        vec![Block::Paragraph(format!("Its failures cost {cost}. This is the simplest one:"))];
+    blocks.extend(link("The picture: what the servers did", cause.example).map(Block::Link));
+    blocks.push(Block::Code(failure_text(cause.example, is_hidden)));
     if let Some(PictureLink::Missing(why)) = &cause.example.picture {
         blocks.push(Block::Paragraph(format!("There is no picture: {why}.")));
     }
-    blocks.extend(link("What the servers did", cause.example).map(Block::Link));
     let consequences: Vec<_> = cause.consequences().map(|message| (message, None)).collect();
     if !consequences.is_empty() {
         let message = "These symptoms may follow from it. Look at them when you have fixed it:";

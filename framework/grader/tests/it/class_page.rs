@@ -16,9 +16,10 @@ pub(crate) fn data(page: &str) -> Value {
 }
 
 #[test]
-fn the_class_page_has_each_submission_and_test_and_counts_broken_rules() {
+fn the_class_page_has_each_submission_and_test_and_groups_the_failures_by_cause() {
     let lab = Lab::new();
-    let failure = json!({ "broken": { "id": "C4", "text": "apply what is committed" } });
+    let rule = json!({ "id": "C4", "text": "apply what is committed" });
+    let failure = json!({ "symptom": "an entry is not applied", "guesses": [rule] });
     let fails = format!("(\"fail\", {:?})", failure.to_string());
     lab.write("lab/tests/src/lib.rs", CLAIMING.replace("(\"pass\", \"null\")", &fails));
     lab.write("lab/raft/src/lib.rs", HONEST);
@@ -38,10 +39,12 @@ fn the_class_page_has_each_submission_and_test_and_counts_broken_rules() {
     assert_eq!(column("status"), ["graded", "graded", "does not compile"]);
     let failed = json!([{ "passed": 0, "counted": 2, "left_out": 0 }]);
     assert_eq!(column("tests")[..2], [failed.clone(), failed]);
-    let rule = json!([
-        { "rule": "C4", "meaning": "apply what is committed", "submissions": 2, "runs": 4 }
-    ]);
-    assert_eq!(class["rules"], rule);
+    let cause = &class["causes"][0];
+    assert_eq!(class["causes"].as_array().map(Vec::len), Some(1));
+    assert_eq!([&cause["rule"], &cause["text"]], [&rule["id"], &rule["text"]]);
+    assert_eq!(cause["submissions"], json!(["ann", "bob"]));
+    assert_eq!(cause["symptoms"], json!(["an entry is not applied"]));
+    assert_eq!(cause["proven_count"], 0, "the rule is only a guess");
     let message = column("message")[2].to_string();
     assert!(message.contains("<script>alert(1)"), "the message is in the data: {message}");
     assert_eq!(page.matches("<script").count(), 2, "the data and the script of the page");
