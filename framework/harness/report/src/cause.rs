@@ -1,7 +1,7 @@
 //! Groups failures by cause, so that a report shows one bug as one cause, and two bugs as two.
 //!
-//! The clearest [`Group`] is a cause. Each other group is listed below a cause that can explain it, or
-//! is a cause itself.
+//! The clearest [`Group`] is a cause. Each other group is listed below a cause if the runs show that it
+//! follows from that, and otherwise is a cause itself.
 
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
@@ -54,7 +54,10 @@ pub fn causes<R: Ord>(failures: &[&Failure], rank: impl Fn(usize) -> R) -> Vec<C
     });
     let mut found: Vec<(&Group<'_>, Vec<&Group<'_>>)> = Vec::new();
     for group in &groups {
-        match found.iter_mut().find(|(first, _)| group.may_follow(first)) {
+        match found
+            .iter_mut()
+            .find(|(first, below)| group.follows(first) || below.iter().any(|it| group.follows(it)))
+        {
             Some((_, below)) => below.push(group),
             None => found.push((group, Vec::new())),
         }

@@ -1,5 +1,5 @@
 //! Groups failures that point to the same wrong write or the same rule, or else have the same
-//! symptom. Also decides whether the bug behind one group can explain another group.
+//! symptom. Also decides whether one group follows from the bug behind another.
 
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
@@ -29,11 +29,14 @@ pub(crate) fn groups<'a, R: Ord>(
     failures: &[&'a Failure],
     rank: impl Fn(usize) -> R,
 ) -> Vec<Group<'a>> {
-    let founded: BTreeSet<&str> = failures.iter().filter_map(|it| supported_rule(it)).collect();
+    let proven: BTreeSet<&str> = failures.iter().filter_map(|it| it.rule()).collect();
     let mut keyed: Vec<(Key<'_>, Vec<usize>)> = Vec::new();
     for (place, failure) in failures.iter().enumerate() {
-        let guessed = match failure.rule().or(failure.first_guess()) {
-            Some(rule) if founded.contains(rule) => Key::Rule(rule),
+        // A weak guess counts only for a rule that another run proves to be broken.
+        let rule =
+            supported_rule(failure).or(failure.first_guess().filter(|it| proven.contains(it)));
+        let guessed = match rule {
+            Some(rule) => Key::Rule(rule),
             _ if failure.suspects.is_empty() => Key::Symptom(
                 symptom_of(failure),
                 functions_of(failure).next().map(|(file, _)| file),
@@ -70,6 +73,12 @@ fn functions_of(failure: &Failure) -> impl Iterator<Item = (&str, &str)> {
         .code
         .iter()
         .filter_map(|it| Some((it.place.rsplit_once(':')?.0, it.function.as_deref()?)))
+}
+
+/// The file and the function of the last step of the trail that has one.
+fn last_function_of(failure: &Failure) -> Option<(&str, &str)> {
+    let mut steps = failure.trail.iter().rev();
+    steps.find_map(|it| Some((it.source.as_ref()?.rsplit_once(':')?.0, it.function.as_deref()?)))
 }
 
 /// The number of lines of evidence that a reader must follow.
@@ -129,20 +138,10 @@ impl<'a> Group<'a> {
         self.clearest.rule().or(self.clearest.first_guess())
     }
 
-    fn names(&self, rule: Option<&str>) -> bool {
-        rule.is_some() && [self.clearest.rule(), self.clearest.first_guess()].contains(&rule)
-    }
-
-    fn suspects(&self) -> BTreeSet<&str> {
-        self.members.iter().flat_map(|failure| &failure.suspects).map(String::as_str).collect()
-    }
-
     fn is_of_controller(&self) -> bool {
-        !self.is_of_groups() && self.suspects().iter().any(|rule| rule.starts_with('G'))
-    }
-
-    fn is_of_groups(&self) -> bool {
-        self.suspects().iter().any(|rule| rule.starts_with('M'))
+        let suspects = || self.members.iter().flat_map(|failure| &failure.suspects);
+        suspects().any(|rule| rule.starts_with('G'))
+            && !suspects().any(|rule| rule.starts_with('M'))
     }
 
     fn symptoms(&self) -> BTreeSet<Identity<'_>> {
@@ -166,46 +165,46 @@ impl<'a> Group<'a> {
         self.members.iter().map(|failure| failure.test.as_str()).collect()
     }
 
-    /// Whether the bug behind the `clearer` group can also explain this one.
-    pub(crate) fn may_follow(&self, clearer: &Self) -> bool {
+    /// Whether the runs show that the bug behind the `clearer` group also causes this one. That one bug
+    /// could explain both is not enough: a second bug would then get no report.
+    pub(crate) fn follows(&self, clearer: &Self) -> bool {
         const RAFT: u32 = 2;
         // The services of the later labs run on Raft.
         let runs_on_it = clearer.lab() == RAFT && self.lab() > RAFT;
-        if self.lab() != clearer.lab() && !runs_on_it {
+        // The controller and the shard groups share the rules of lab 3, but no code.
+        let is_same_code =
+            self.lab() == clearer.lab() && self.is_of_controller() == clearer.is_of_controller();
+        let has_own_write = [self, clearer].iter().all(|it| wrong_write_of(it.clearest).is_some());
+        if !runs_on_it && !is_same_code || has_own_write {
             return false;
         }
-        if self.is_of_controller() && clearer.is_of_groups()
-            || self.is_of_groups() && clearer.is_of_controller()
-        {
-            // The controller and the shard groups share the rules of lab 3, but no code.
-            return false;
-        }
-        if wrong_write_of(self.clearest).is_some() && wrong_write_of(clearer.clearest).is_some() {
-            // The state has become wrong at two lines, so these are two bugs.
-            return false;
-        }
-        if self.names(clearer.likeliest()) || clearer.names(self.likeliest()) {
-            return true;
-        }
-        let lacks_method = self.clearest.family.as_deref() == Some(Failure::UNWRITTEN);
-        if self.clearest.broken.is_some() || lacks_method {
-            return false;
-        }
-        // A liveness failure cannot explain a safety violation.
-        if self.clearest.is_safety && !self.is_minor() && !clearer.clearest.is_safety {
-            return false;
-        }
-        let suspects = self.suspects();
-        if suspects.is_empty() {
-            // A panic names its own line. A test that has missed its precondition has only a hint.
-            return self.clearest.hint.is_some() && self.clearest.code.is_empty();
-        }
-        let is_related = runs_on_it || !suspects.is_disjoint(&clearer.suspects());
-        let is_founded = self.members.iter().any(|failure| supported_rule(failure).is_some());
-        let looks_the_same =
-            self.symptoms().is_subset(&clearer.symptoms()) && self.quotes_any(&clearer.functions());
-        // Over many seeds, one bug occasionally fails the same test with an unusual symptom.
-        let is_stray = self.tests().is_subset(&clearer.tests());
-        is_related && (!is_founded || looks_the_same || is_stray)
+        let [own, other] = [self, clearer].map(|group| group.clearest);
+        let has_same_rule =
+            supported_rule(own).is_some() && supported_rule(own) == supported_rule(other);
+        // The clearer rule can explain this failure, and the runs have a test, a step or a violation in common.
+        let is_suspect =
+            clearer.likeliest().is_some_and(|rule| own.suspects.iter().any(|it| it == rule));
+        let overlaps = own.broken.is_none()
+            && is_suspect
+            && (self.tests().is_subset(&clearer.tests())
+                || self.likeliest() == clearer.likeliest()
+                    && !self.tests().is_disjoint(&clearer.tests())
+                || last_function_of(own).is_some_and(|it| clearer.functions().contains(&it))
+                || other.earlier.iter().any(|it| it.identity() == own.identity()));
+        let mut origins =
+            clearer.members.iter().map(|it| it.origin_identity().unwrap_or(it.identity()));
+        let has_same_origin = origins.any(|origin| {
+            own.origin_identity() == Some(origin)
+                || other.origin_identity().is_some() && own.identity() == origin
+        });
+        let looks_the_same = own.broken.is_none()
+            && self.symptoms().is_subset(&clearer.symptoms())
+            && (self.functions().is_empty() || self.quotes_any(&clearer.functions()));
+        // A test that has missed its precondition has only a hint, and shows no bug of its own.
+        let has_no_finding = own.suspects.is_empty()
+            && own.hint.is_some()
+            && own.code.is_empty()
+            && own.family.as_deref() != Some(Failure::UNWRITTEN);
+        has_same_rule || overlaps || has_same_origin || looks_the_same || has_no_finding
     }
 }

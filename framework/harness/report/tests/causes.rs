@@ -47,29 +47,51 @@ fn failure_in(test: &str, broken: Option<&str>, suspects: &[&str]) -> Failure {
     Failure { test: test.to_owned(), suspects, ..failure(test, broken, None, 0) }
 }
 
-#[test]
-fn a_symptom_that_a_clearer_one_explains_stands_below_it() {
-    let all = [
-        failure_in("3A::hangs", None, &["K2"]),
-        failure_in("2C::differs", None, &["C2", "P1"]),
-        failure_in("2X::unsaved", Some("P1"), &["P1"]),
-        failure_in("2X::kill", Some("S5"), &["S5"]),
-        failure_in("1A::maybe", Some("V6"), &["V6"]),
-        failure_in("3B::panics", None, &[]),
-    ];
-    let found = causes(&all.each_ref(), |_| ());
-    let members: Vec<_> = found.iter().map(|cause| cause.members.clone()).collect();
-    assert_eq!(members, [vec![4], vec![0, 1, 2], vec![3], vec![5]]);
-    let below: Vec<_> = found[1].consequences.iter().map(|it| it.example).collect();
-    assert_eq!((found[1].example, below), (2, vec![1, 0]));
+/// A failure with two reasons to guess `rule`.
+fn guessing(test: &str, rule: &str, suspects: &[&str]) -> Failure {
+    let guesses = failure(test, None, Some(rule), 0).guesses;
+    Failure { guesses, clarity: 2, ..failure_in(test, None, suspects) }
 }
 
 #[test]
-fn a_bug_of_the_controller_explains_no_failure_of_the_groups() {
+fn a_failure_that_a_bug_could_explain_is_its_own_cause_until_its_run_points_there() {
+    let proof = failure_in("2X::unsaved", Some("P1"), &["P1"]);
+    for test in ["2C::differs", "3A::hangs"] {
+        let count = |other: Failure| causes(&[&other, &proof], |_| ()).len();
+        assert_eq!(count(failure_in(test, None, &["C2", "P1"])), 2, "{test}");
+        assert_eq!(count(guessing(test, "C2", &["C2", "P1"])), 2, "{test}");
+        assert_eq!(count(guessing(test, "P1", &["C2", "P1"])), 1, "{test}");
+    }
+}
+
+#[test]
+fn another_symptom_of_the_same_test_follows_only_from_a_rule_that_can_cause_it() {
+    let proof = failure_in("2C::a", Some("P1"), &["P1"]);
+    for (suspect, count) in [("P1", 1), ("E9", 2)] {
+        let hang =
+            Failure { symptom: "it hangs".to_owned(), ..failure_in("2C::a", None, &[suspect]) };
+        assert_eq!(causes(&[&hang, &proof], |_| ()).len(), count, "{suspect}");
+    }
+}
+
+#[test]
+fn a_failure_that_follows_from_a_consequence_has_the_same_cause() {
+    let hang = |test, rule| Failure {
+        symptom: "it hangs".to_owned(),
+        ..guessing(test, rule, &["J6", "J7"])
+    };
+    let harm = Failure { is_safety: true, clarity: 1, ..guessing("5C::a", "J7", &["J7"]) };
+    let all = [hang("5C::a", "J7"), hang("5R::b", "J7"), hang("5R::b", "J6"), harm];
+    assert_eq!(causes(&all.each_ref(), |_| ()).len(), 1);
+}
+
+#[test]
+fn a_symptom_of_the_controller_is_another_bug_than_the_same_one_in_the_groups() {
     let count = |suspects| {
+        let hang = |failure| Failure { symptom: "it hangs".to_owned(), ..failure };
         let all = [
-            failure_in("4X::query", Some("G3"), &["G3", "K2"]),
-            failure_in("4B::hang", None, suspects),
+            hang(failure_in("4X::query", Some("G3"), &["G3", "K2"])),
+            hang(failure_in("4B::hang", None, suspects)),
         ];
         causes(&all.each_ref(), |_| ()).len()
     };
@@ -101,17 +123,19 @@ fn the_example_has_a_trail_if_any_failure_of_its_cause_has() {
 
 #[test]
 fn the_example_is_the_shortest_run_unless_only_a_longer_one_proves_a_rule() {
-    let short = Failure { step_count: 900, ..failure_in("3A::short", None, &["K7"]) };
-    for (broken, title) in [(None, "3A::short"), (Some("K7"), "rule K7: 3A::long")] {
+    let short = Failure { step_count: 900, ..guessing("3A::short", "K7", &["K7"]) };
+    for (broken, example) in [(None, 1), (failure("", Some("K7"), None, 0).broken, 0)] {
         let long = Failure {
             step_count: 90_000,
             is_safety: true,
-            ..failure_in("3A::long", broken, &["K7"])
+            broken,
+            ..guessing("3A::long", "K7", &["K7"])
         };
         let found = causes(&[&long, &short], |_| ());
-        let found: Vec<_> =
-            found.iter().map(|it| (&*it.title, it.is_safety, it.consequences.len())).collect();
-        assert_eq!(found, [(title, true, 1)]);
+        assert_eq!(
+            Vec::from_iter(found.iter().map(|it| (it.example, it.is_safety))),
+            [(example, true)]
+        );
     }
 }
 
@@ -207,15 +231,24 @@ fn safety_outranks_liveness_however_many_tests_hang() {
     for (is_safety, title) in [(true, "5R::unsafe"), (false, "it hangs")] {
         let single = Failure { is_safety, ..failure_in("5R::unsafe", None, &["J7"]) };
         let found = causes(&[&hangs("5C::a"), &hangs("5C::b"), &single], |_| ());
-        assert_eq!(found.iter().map(|it| &it.title).collect::<Vec<_>>(), [title]);
+        assert_eq!(found[0].title, title);
     }
 }
 
 #[test]
-fn a_hang_of_raft_explains_a_hang_of_the_service_but_no_wrong_value() {
-    for (is_safety, count) in [(false, 1), (true, 2)] {
-        let service = Failure { is_safety, ..failure_in("3A::a", None, &["K3"]) };
-        assert_eq!(causes(&[&failure_in("2B::a", None, &["R3"]), &service], |_| ()).len(), count);
+fn a_hang_of_the_service_stands_below_a_hang_of_raft_only_if_both_lead_to_one_function() {
+    let hang = |test, rule, function: &str| Failure {
+        symptom: "it hangs".to_owned(),
+        code: vec![Excerpt {
+            place: "raft/src/a.rs:1".to_owned(),
+            function: Some(function.to_owned()),
+            ..Excerpt::default()
+        }],
+        ..guessing(test, rule, &[rule])
+    };
+    for (function, count) in [("replicate", 1), ("start", 2)] {
+        let all = [hang("2B::a", "R3", "replicate"), hang("3A::a", "K2", function)];
+        assert_eq!(causes(&all.each_ref(), |_| ()).len(), count, "{function}");
     }
 }
 
@@ -224,15 +257,15 @@ fn a_violation_is_not_listed_below_its_own_effect() {
     let unsaved = failure_in("2X::unsaved", None, &["N2"]);
     let mut effect = failure_in("2D::gap", None, &["N2"]);
     let shown = |effect: &Failure| {
-        let cause = causes(&[effect, &unsaved], |_| ()).remove(0);
-        (cause.title, cause.consequences.len())
+        let found = causes(&[effect, &unsaved], |_| ());
+        (found.len(), found[0].title.clone(), found[0].consequences.len())
     };
-    assert_eq!(shown(&effect), (effect.symptom.clone(), 1));
+    assert_eq!(shown(&effect), (2, effect.symptom.clone(), 0));
     effect.origin = Some(unsaved.symptom.clone());
     effect
         .earlier
         .push(EarlierViolation { symptom: unsaved.symptom.clone(), ..Default::default() });
-    assert_eq!(shown(&effect), (unsaved.symptom.clone(), 0));
+    assert_eq!(shown(&effect), (1, unsaved.symptom.clone(), 0));
 }
 
 #[test]
