@@ -3,8 +3,10 @@
 //! The runtime sees only the line that borrows the state, such as `state.advance_commit_index()`. So this
 //! file reads the source, and finds each function by its name.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
+use std::ops::Range;
 
+use crate::conditions::is_in_name;
 use crate::excerpt::function_in;
 
 /// The longest chain of calls that is followed. Longer ones mostly come from two functions with the
@@ -71,87 +73,114 @@ impl Functions {
         Some(&self.0[self.with_line(place)?.0].name)
     }
 
-    /// The shortest chain of calls from the line `place` to an assignment of the field with this path.
-    /// Empty if there is none.
+    /// The calls that lead from the line `place`, which has changed the field with this path, towards its
+    /// assignment. Empty if there are none.
     pub(crate) fn chain_from_line(&self, place: &str, field: &str) -> Vec<Marks> {
         let Some((function, line)) = self.with_line(place) else { return Vec::new() };
-        let search = Search::new(self, field);
         let body = &self.0[function].body;
-        let chain = search.chain(function, line..end_of_statement(body, line));
-        if !chain.is_empty() {
-            return chain;
-        }
-        // The line may only have borrowed the state for the lines after it.
-        search.chain(function, line..body.len())
+        // Such a line only borrows the state for the lines after it.
+        let is_borrow = body.get(line).is_some_and(|it| it.contains("= &mut "));
+        let end = if is_borrow { body.len() } else { end_of_statement(body, line) };
+        self.chain(function, line..end, field)
     }
 
     /// Like `chain_from_line`, but starts from any line of a function called `name`.
     pub(crate) fn chain_from_function(&self, name: &str, field: &str) -> Vec<Marks> {
-        let search = Search::new(self, field);
-        let named = self.0.iter().enumerate().filter(|(_, function)| function.name == name);
-        let chains = named.map(|(number, function)| search.chain(number, 0..function.body.len()));
+        let chains = self.named(name).map(|it| self.chain(it, 0..self.0[it].body.len(), field));
         // A handler may call a method of the same name, so the outermost one has the longest chain.
         chains.max_by_key(Vec::len).unwrap_or_default()
+    }
+
+    /// The first line of each function that the line `place` is known to call.
+    pub(crate) fn called_at(&self, place: &str) -> Vec<String> {
+        let Some((caller, index)) = self.with_line(place) else { return Vec::new() };
+        let Some(line) = self.0[caller].body.get(index) else { return Vec::new() };
+        let only = |name| match self.candidates(caller, line, name)[..] {
+            [only] => Some(format!("{}:{}", self.0[only].file, self.0[only].head)),
+            _ => None,
+        };
+        calls_in(line).into_iter().filter_map(only).collect()
+    }
+
+    /// The functions that a call of `name` in `line` may mean. If several have that name, `store.apply()`
+    /// means the one in `store.rs`, and `self.apply()` one in the caller's file.
+    fn candidates(&self, caller: usize, line: &str, name: &str) -> Vec<usize> {
+        let all: Vec<_> = self.named(name).filter(|it| *it != caller).collect();
+        if all.len() < 2 {
+            return all;
+        }
+        let before = line.split(&format!(".{name}(")).next().unwrap_or_default();
+        let receiver = before.rsplit(|symbol| !is_in_name(symbol)).next().unwrap_or_default();
+        let fits = |it: &usize| match receiver {
+            "self" => self.0[*it].file == self.0[caller].file,
+            _ => self.0[*it].file.ends_with(&format!("/{receiver}.rs")),
+        };
+        if all.iter().any(fits) { all.into_iter().filter(fits).collect() } else { all }
+    }
+
+    fn named<'a>(&'a self, name: &'a str) -> impl Iterator<Item = usize> + 'a {
+        (0..self.0.len()).filter(move |it| self.0[*it].name == name)
+    }
+
+    /// Searches for the innermost name in the path of `field` to which these `lines` lead.
+    fn chain(&self, function: usize, lines: Range<usize>, field: &str) -> Vec<Marks> {
+        let names = field.rsplit('.').filter_map(|part| part.split('[').next());
+        let mut chains = names.map(|name| Search::new(self, name).chain(function, lines.clone()));
+        chains.find(|chain| !chain.is_empty()).unwrap_or_default()
     }
 }
 
 /// The search for one field.
 struct Search<'a> {
-    functions: &'a [Function],
-    /// The names in the path of the field.
-    names: Vec<&'a str>,
-    /// Maps the name of each function that can assign the field to the number of calls between it
-    /// and the assignment, and to its index in `functions`.
-    distances: BTreeMap<&'a str, (usize, usize)>,
+    functions: &'a Functions,
+    field: &'a str,
+    /// The indexes of the functions that can assign the field, or call one that can.
+    writers: BTreeSet<usize>,
 }
 
 impl<'a> Search<'a> {
     fn new(functions: &'a Functions, field: &'a str) -> Self {
-        let names = field.split('.').filter_map(|part| part.split('[').next()).collect();
-        let mut search = Self { functions: &functions.0, names, distances: BTreeMap::new() };
-        for distance in 0..DEPTH_MAX {
-            let mut found = Vec::new();
-            for (number, function) in search.functions.iter().enumerate() {
-                if function.body.iter().any(|line| search.reaches(line)) {
-                    found.push((function.name.as_str(), number));
-                }
-            }
-            for (name, number) in found {
-                search.distances.entry(name).or_insert((distance, number));
-            }
+        let mut search = Self { functions, field, writers: BTreeSet::new() };
+        for _ in 0..DEPTH_MAX {
+            let reaches = |caller: &usize| {
+                functions.0[*caller].body.iter().any(|line| search.reaches(*caller, line))
+            };
+            search.writers = (0..functions.0.len()).filter(reaches).collect();
         }
         search
     }
 
-    fn assigns(&self, line: &str) -> bool {
-        self.names.iter().any(|name| assigns(line, name))
+    fn reaches(&self, caller: usize, line: &str) -> bool {
+        assigns(line, self.field) || !self.callees(caller, line).is_empty()
     }
 
-    fn reaches(&self, line: &str) -> bool {
-        self.assigns(line) || self.nearest_callee(line).is_some()
+    /// The functions that `line` calls, and that can assign the field.
+    fn callees(&self, caller: usize, line: &str) -> Vec<usize> {
+        let names = self.writers.iter().map(|it| self.functions.0[*it].name.as_str());
+        let called = names.filter(|name| line.contains(name) && calls_in(line).contains(name));
+        let candidates = called.flat_map(|name| self.functions.candidates(caller, line, name));
+        candidates.filter(|callee| self.writers.contains(callee)).collect()
     }
 
-    fn nearest_callee(&self, line: &str) -> Option<(usize, usize)> {
-        calls_in(line).into_iter().filter_map(|name| self.distances.get(name).copied()).min()
-    }
-
-    /// The chain of calls from these `lines` of a function. The recursion ends, because each callee
-    /// is nearer to the assignment than its caller.
-    fn chain(&self, function: usize, lines: std::ops::Range<usize>) -> Vec<Marks> {
-        let Function { file, head, body, .. } = &self.functions[function];
-        let mut marked: Vec<_> =
-            body.iter().enumerate().take(lines.end).skip(lines.start).collect();
-        marked.retain(|(_, line)| self.reaches(line));
-        if marked.is_empty() {
-            return Vec::new();
-        }
-        let place = |(index, _): &(usize, &String)| format!("{file}:{}", head + 1 + index);
-        let mut chain = vec![marked.iter().map(place).collect()];
-        if !marked.iter().any(|(_, line)| self.assigns(line))
-            && let Some((_, callee)) =
-                marked.iter().filter_map(|(_, line)| self.nearest_callee(line)).min()
-        {
-            chain.extend(self.chain(callee, 0..self.functions[callee].body.len()));
+    /// The chain of calls from these `lines` of a function. It ends where the field has more than one way
+    /// to change, because the run does not show which of them it took.
+    fn chain(&self, mut function: usize, mut lines: Range<usize>) -> Vec<Marks> {
+        let mut chain = Vec::new();
+        for _ in 0..DEPTH_MAX {
+            let Function { file, head, body, .. } = &self.functions.0[function];
+            let marked: Vec<_> = lines.filter(|it| self.reaches(function, &body[*it])).collect();
+            if marked.is_empty() {
+                break;
+            }
+            chain.push(marked.iter().map(|index| format!("{file}:{}", head + 1 + index)).collect());
+            let mut callees: BTreeSet<_> =
+                marked.iter().flat_map(|it| self.callees(function, &body[*it])).collect();
+            if callees.len() > 1 || marked.iter().any(|it| assigns(&body[*it], self.field)) {
+                break;
+            }
+            let Some(callee) = callees.pop_first() else { break };
+            function = callee;
+            lines = 0..self.functions.0[callee].body.len();
         }
         chain
     }
@@ -159,7 +188,8 @@ impl<'a> Search<'a> {
 
 fn functions_in(file: &str, text: &str) -> Vec<Function> {
     let mut functions: Vec<Function> = Vec::new();
-    for (index, line) in text.lines().enumerate() {
+    let outside_tests = text.lines().take_while(|line| line.trim() != "mod tests {");
+    for (index, line) in outside_tests.enumerate() {
         if let Some(name) = function_in(line, "fn") {
             let file = file.to_owned();
             functions.push(Function { name, file, head: index + 1, body: Vec::new() });
@@ -192,10 +222,6 @@ fn end_of_statement(body: &[String], first: usize) -> usize {
     body.len()
 }
 
-fn is_in_name(symbol: char) -> bool {
-    symbol.is_alphanumeric() || symbol == '_'
-}
-
 /// The functions that `line` may call: each name before a `(`, and each name after `::`, which may
 /// be a function that is passed as an argument.
 pub(crate) fn calls_in(line: &str) -> BTreeSet<&str> {
@@ -207,7 +233,7 @@ pub(crate) fn calls_in(line: &str) -> BTreeSet<&str> {
 }
 
 /// Whether `line` assigns a field with this name, changes it with a method, or borrows it mutably.
-fn assigns(line: &str, name: &str) -> bool {
+pub(crate) fn assigns(line: &str, name: &str) -> bool {
     line.match_indices(&format!(".{name}")).any(|(start, found)| {
         let mut rest = &line[start + found.len()..];
         if rest.starts_with(is_in_name) || rest.starts_with('(') {
@@ -279,7 +305,16 @@ mod tests {
     fn a_chain_leads_through_other_files_to_the_assignment() {
         assert_eq!(from_line(5, "commit_index"), "lib.rs:5 state.rs:7 state.rs:10 state.rs:11");
         assert_eq!(from_line(5, "peers[2].acknowledged"), "lib.rs:5 state.rs:6 state.rs:7");
+        assert_eq!(from_line(4, "commit_index"), "", "only a later line calls that function");
         assert_eq!(from_line(5, "term"), "", "an earlier line has called that function");
+    }
+
+    #[test]
+    fn a_chain_ends_where_the_field_can_change_in_two_ways() {
+        let source = "fn handle() {\nif a {\nit.wake();\n}\nit.stop();\n}\n\
+                      fn wake() {\nself.due = 0;\n}\nfn stop() {\nself.due = 1;\n}";
+        let functions = Functions::around("raft/src/lib.rs:1", &|_| Some(source.to_owned()));
+        assert_eq!(in_short(&functions.chain_from_function("handle", "due")), "lib.rs:3 lib.rs:5");
     }
 
     #[test]

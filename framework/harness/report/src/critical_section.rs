@@ -4,22 +4,20 @@
 
 use std::ops::Range;
 
-const LINES_MAX: usize = 120;
+pub(crate) const LINES_MAX: usize = 120;
 /// If the function ends within this many lines after the unlock, they are shown too: they often act
 /// on what was decided under the lock.
 const REST_MAX: usize = 10;
 
-/// Returns the indexes of the lines from the last lock before `at` to the release of that lock.
-/// `head` is the first line of the function. A function that takes no lock runs under its caller's
-/// lock, so all of its lines are returned.
+/// Returns the indexes of the lines from `head`, the first line of the function, to the release of the
+/// last lock before `at`. The lines before that lock have conditions too. A function that takes no lock
+/// runs under its caller's lock, so all of its lines are returned.
 pub(crate) fn around(lines: &[&str], head: usize, at: usize) -> Range<usize> {
     let end = end_of_function(lines, head).max(at);
-    let (first, last) = match (head..=at).rfind(|it| takes_lock(lines[*it])) {
-        Some(lock) => (lock.saturating_sub(1).max(head), release(lines, lock).max(at)),
-        None => (head, end),
-    };
+    let lock = (head..=at).rfind(|it| takes_lock(lines[*it]));
+    let last = lock.map_or(end, |lock| release(lines, lock).max(at));
     let last = if end <= last + REST_MAX { end } else { last };
-    let first = first.max((at + REST_MAX).saturating_sub(LINES_MAX));
+    let first = head.max((at + REST_MAX).saturating_sub(LINES_MAX));
     first..(last + 1).min(first + LINES_MAX)
 }
 
@@ -46,7 +44,7 @@ fn first_line(lines: &[&str], first: usize, is_it: impl Fn(&str, isize) -> bool)
     lines.len() - 1
 }
 
-fn takes_lock(line: &str) -> bool {
+pub(crate) fn takes_lock(line: &str) -> bool {
     [".lock(", ".Lock(", ".RLock(", ".read()", ".write()"]
         .iter()
         .any(|call| code(line).contains(call))
@@ -82,8 +80,9 @@ mod tests {
             "if ok {|HERE.Lock()|defer mu.Unlock()|bug|}",
         ] {
             let rest = "d|".repeat(REST_MAX);
-            assert_eq!(shown(&format!("fn f() {{|a|{section}|{rest}}}")), section);
-            assert_eq!(shown(&format!("fn f() {{|a|{section}|d|}}")), format!("{section}|d|}}"));
+            let section = format!("fn f() {{|a|{section}");
+            assert_eq!(shown(&format!("{section}|{rest}}}")), section);
+            assert_eq!(shown(&format!("{section}|d|}}")), format!("{section}|d|}}"));
         }
     }
 

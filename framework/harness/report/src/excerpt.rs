@@ -11,9 +11,8 @@ use crate::places::function_keyword;
 
 const LINES_BEFORE: usize = 1;
 const LINES_AFTER: usize = 3;
-/// A panic gets more lines before it, because those lines should have prevented it.
-const LINES_BEFORE_PANIC: usize = 11;
-const CHARS_MAX: usize = 100;
+/// A long line is often a condition, whose end matters as much as its beginning.
+const CHARS_MAX: usize = 240;
 
 /// Some lines of a submission.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -37,6 +36,9 @@ pub struct Excerpt {
     /// Whether `omitted` includes every line that did not run.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub is_path: bool,
+    /// Whether it is a function that a quoted line calls, so that `place` is only its beginning.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub is_helper: bool,
     /// The field that the marked lines can change, if the excerpt was found by following calls in
     /// the source.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -55,7 +57,7 @@ impl Excerpt {
     /// Like `of`, but takes the lines of the function that lead up to `place`.
     pub(crate) fn up_to(place: &str, read: impl Fn(&str) -> Option<String>) -> Option<Self> {
         Self::select(place, read, |_, head, at| {
-            at.saturating_sub(LINES_BEFORE_PANIC).max(head)..at + 1
+            at.saturating_sub(critical_section::LINES_MAX).max(head)..at + 1
         })
     }
 
@@ -65,6 +67,16 @@ impl Excerpt {
         read: impl Fn(&str) -> Option<String>,
     ) -> Option<Self> {
         Self::select(place, read, critical_section::around)
+    }
+
+    /// Like `of`, but takes the whole function that contains `place`, and marks no line.
+    pub(crate) fn from_function(
+        place: &str,
+        read: impl Fn(&str) -> Option<String>,
+    ) -> Option<Self> {
+        let excerpt =
+            Self::select(place, read, |all, head, _| critical_section::around(all, head, head));
+        Some(Self { is_helper: true, ..excerpt? })
     }
 
     /// Makes an excerpt of the lines that `range` selects. `range` gets the lines of the file, the
@@ -124,7 +136,7 @@ impl Excerpt {
     }
 
     pub(crate) fn is_marked(&self, number: usize) -> bool {
-        if self.marked.is_empty() && !self.is_path {
+        if self.marked.is_empty() && !self.is_path && !self.is_helper {
             Some(number) == self.number()
         } else {
             self.marked.contains(&number)

@@ -129,6 +129,11 @@ pub struct RuleText {
     pub reason: Option<String>,
 }
 
+/// Identifies an event of a run: it is the number of the events before it.
+pub type EventId = usize;
+/// Identifies a critical section of a run: it is the number of the sections before it.
+pub type SectionId = usize;
+
 /// One line of evidence.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
@@ -143,6 +148,12 @@ pub struct Fact {
     /// The client that it is about.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub client: Option<usize>,
+    /// The event that the sentence describes.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub event: Option<EventId>,
+    /// The critical section that has made `changes`, or in which this step has happened.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub section: Option<SectionId>,
     /// The time that the sentence names.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub at_us: Option<u64>,

@@ -14,6 +14,7 @@ use lab_features as _;
 mod callees;
 mod cause;
 mod change;
+mod conditions;
 mod critical_section;
 mod ending;
 pub mod evidence;
@@ -40,7 +41,8 @@ pub use change::FieldChange;
 pub use ending::{CauseSummary, after_one_seed, list_causes, missing_code};
 pub use excerpt::Excerpt;
 pub use failure::{
-    Beginning, EarlierViolation, Fact, FactKind, Failure, Hint, Link, RuleText, Step,
+    Beginning, EarlierViolation, EventId, Fact, FactKind, Failure, Hint, Link, RuleText, SectionId,
+    Step,
 };
 pub use kind::{FailureKind, FaultKind, Parameter};
 pub use last_output::busy_loop_notice;

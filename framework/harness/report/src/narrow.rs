@@ -3,37 +3,26 @@
 use crate::critical_section::code;
 use crate::excerpt::Excerpt;
 
-/// The keywords that begin a line of control flow.
-const BRANCHES: [&str; 11] =
-    ["if", "else", "while", "for", "match", "switch", "case", "return", "break", "continue", "go"];
-
 impl Excerpt {
-    /// Omits all but `count` lines, and returns the number of lines that stay. Lines that do
-    /// nothing are dropped first, then those farthest from a marked line, or from the end if none
-    /// is marked.
+    /// Omits all but `count` lines, and returns the number of lines that stay. The essential lines always
+    /// stay. Lines that do nothing go first, and then those farthest from a mark.
     pub(crate) fn narrow(&mut self, count: usize) -> usize {
         let shown_count = self.shown().count();
         if shown_count <= count {
             return shown_count;
         }
-        let statements = self.statements();
-        let mut marks = Vec::from_iter(0..statements.len());
-        marks.retain(|place| self.is_marked(statements[*place]));
-        if marks.is_empty() {
-            marks.push(statements.len().saturating_sub(1));
-        }
-        let mut ranked: Vec<_> = statements.into_iter().enumerate().collect();
-        ranked.sort_by_key(|(place, number)| {
-            // Lines before a mark count as nearer, because they have the conditions that lead to
-            // it.
-            let to = |mark: &usize| if place < mark { mark - place } else { 2 * (place - mark) };
-            let distance = marks.iter().map(to).min().unwrap_or(0);
-            if is_branch(self.line(*number)) { distance } else { 2 * distance }
-        });
-        ranked.truncate(count);
-        let is_left_out = |number: &usize| ranked.iter().all(|(_, kept)| kept != number);
-        self.omitted = self.numbers().filter(is_left_out).collect();
-        ranked.len()
+        let mut kept = self.essential();
+        let mut others = self.statements();
+        others.retain(|number| !kept.contains(number));
+        let marks = if self.marked.is_empty() {
+            self.number().as_slice().to_vec()
+        } else {
+            self.marked.clone()
+        };
+        others.sort_by_key(|number| marks.iter().map(|mark| mark.abs_diff(*number)).min());
+        kept.extend(others.into_iter().take(count.saturating_sub(kept.len())));
+        self.omitted = self.numbers().filter(|number| !kept.contains(number)).collect();
+        kept.len()
     }
 
     /// Omits the least useful line, unless only a few are left. Returns whether it did.
@@ -67,11 +56,6 @@ fn is_message(code: &str) -> bool {
     has_sentence && !callee.contains(' ')
 }
 
-fn is_branch(line: &str) -> bool {
-    let mut text = code(line).split(|symbol: char| !symbol.is_alphanumeric() && symbol != '_');
-    text.find(|word| !word.is_empty()).is_some_and(|word| BRANCHES.contains(&word))
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -93,8 +77,9 @@ mod tests {
     }
 
     #[test]
-    fn a_condition_goes_after_a_statement_that_is_a_little_nearer() {
+    fn a_condition_stays_even_without_room() {
         assert_eq!(narrowed("if old {|a()|b()|mark", 3), "if old {|b()|mark");
+        assert_eq!(narrowed("if old {|a()|b()|mark", 1), "if old {|mark");
         assert_eq!(narrowed("iffy()|a()|b()|mark", 3), "a()|b()|mark");
     }
 

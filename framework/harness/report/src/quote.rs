@@ -3,23 +3,20 @@
 use crate::excerpt::Excerpt;
 use crate::failure::{Failure, Link};
 use crate::kind::FailureKind;
-use crate::step_source::excerpts_of;
+use crate::step_source::{excerpts_of, helpers_of};
 
-/// The text of a failure quotes at most this many places.
-const EXCERPTS_MAX: usize = 3;
+/// The text of a failure quotes at most this many functions.
+const EXCERPTS_MAX: usize = 4;
 /// The most stack frames of a panic that are quoted, so that the step before the panic has room
 /// too.
 const FRAMES_MAX: usize = 2;
-/// If two excerpts already have this many lines, no third one is quoted.
-const ENOUGH_LINES: usize = 50;
-/// If the trail shows the effects of its steps, fewer lines are quoted: at most this many in total,
-/// and `FEW_LINES_EACH` in one excerpt.
-const FEW_LINES: usize = 21;
-const FEW_LINES_EACH: usize = 13;
-/// An excerpt is dropped if there is room for fewer lines than this.
-const LINES_MIN: usize = 4;
-/// Each callee gets up to this many lines, because the bug is as likely there as in its caller.
-const CALLEE_LINES: usize = 7;
+/// After two excerpts, a further one is quoted only if all fit into this many lines.
+const LINES_MAX: usize = 32;
+/// The room for the first excerpt, and for each other one. Their essential lines may take more.
+const LINES_FIRST: usize = 14;
+const LINES_EACH: usize = 7;
+/// The room for one excerpt if the run does not show which lines have changed the state.
+const LINES_EACH_WITHOUT_STATE: usize = 30;
 
 impl Failure {
     /// Quotes the lines that its facts name, and the critical sections of its trail.
@@ -35,26 +32,46 @@ impl Failure {
         if self.wrong_write.is_none() {
             places.extend(trail_sources);
         }
-        let sections = places.into_iter().flat_map(|it| self.sections(it, &read));
+        let mut steps: Vec<_> = places.into_iter().map(|it| self.sections(it, &read)).collect();
+        let unsuspected = steps.split_off(self.focus.len()).concat();
         let cited = self.cited_lines(&read);
-        // If a wrong write is known, it is quoted first: a panic only shows that the state is
-        // wrong.
-        let excerpts: Box<dyn Iterator<Item = Excerpt>> = if self.wrong_write.is_some() {
-            Box::new(sections.chain(cited))
+        // If a wrong write is known, it is quoted first: a panic only shows that the state is wrong.
+        let mut excerpts = if self.wrong_write.is_some() {
+            [steps.concat(), cited].concat()
         } else {
-            Box::new(cited.into_iter().chain(sections))
+            [cited, interleaved(steps), unsuspected].concat()
         };
-        let mut code = Vec::new();
+        let helpers = excerpts.iter().take(2).flat_map(|it| helpers_of(it, &read));
+        let (predicates, others): (Vec<_>, Vec<_>) =
+            helpers.partition(|it| it.lines.iter().any(|line| line.contains("-> bool")));
+        let after_three = excerpts.len().min(3);
+        excerpts.splice(after_three..after_three, predicates);
+        excerpts.extend(others);
+
+        self.code.clear();
+        let mut line_count = 0;
         for excerpt in excerpts {
-            code.extend(code.iter().try_fold(excerpt, Excerpt::without));
-            let line_count: usize = code.iter().map(|it| it.lines.len()).sum();
-            if code.len() == EXCERPTS_MAX || code.len() > 1 && line_count >= ENOUGH_LINES {
-                break;
+            let Some(mut excerpt) = self.code.iter().try_fold(excerpt, Excerpt::without) else {
+                continue;
+            };
+            self.mark_actions(&mut excerpt);
+            let room = if self.code.is_empty() { LINES_FIRST } else { LINES_EACH };
+            let count =
+                excerpt.narrow(if self.has_state { room } else { LINES_EACH_WITHOUT_STATE });
+            if self.code.len() < 2
+                || self.code.len() < EXCERPTS_MAX && line_count + count <= LINES_MAX
+            {
+                line_count += count;
+                self.code.push(excerpt);
             }
         }
-        self.code = code;
-        self.mark_actions();
-        self.narrow_code();
+        if self.is_unwritten()
+            && let Some(excerpt) = self.code.first_mut()
+            && let Some(number) = excerpt.number()
+        {
+            // The lines after a placeholder mostly belong to the next function.
+            excerpt.lines.truncate(number + 1 - excerpt.first);
+        }
     }
 
     /// Excerpts of the lines that the facts name. A panic keeps the order of its stack. Otherwise
@@ -92,47 +109,34 @@ impl Failure {
 
     /// Also marks the lines of saves and sends that are in an excerpt anyway. They are as relevant
     /// as writes.
-    fn mark_actions(&mut self) {
-        if self.wrong_write.is_some() {
+    fn mark_actions(&self, excerpt: &mut Excerpt) {
+        if self.wrong_write.is_some() || excerpt.marked.is_empty() {
             return;
         }
         let actions = self.trail.iter().filter(|fact| fact.link == Link::Direct);
         for place in actions.filter_map(|fact| fact.source.as_ref()) {
-            for excerpt in self.code.iter_mut().filter(|it| !it.marked.is_empty()) {
-                if let Some(number) = excerpt.number_of(place)
-                    && !excerpt.marked.contains(&number)
-                    && excerpt.place != *place
-                {
-                    excerpt.marked.push(number);
-                    excerpt.marked.sort_unstable();
-                }
+            if *place != excerpt.place {
+                excerpt.marked.extend(excerpt.number_of(place));
             }
         }
+        excerpt.marked.sort_unstable();
+        excerpt.marked.dedup();
     }
+}
 
-    fn narrow_code(&mut self) {
-        if self.has_state {
-            let mut room = FEW_LINES;
-            let is_callee = |excerpt: &&Excerpt| excerpt.field.is_some();
-            let callees = self.code.iter().skip(1).take_while(is_callee);
-            let needs: Vec<_> = callees.map(|it| it.statements().len().min(CALLEE_LINES)).collect();
-            let mut later_needs = needs.iter();
-            self.code.retain_mut(|excerpt| {
-                let has_room = room >= LINES_MIN;
-                let own_room = room.saturating_sub(later_needs.clone().sum());
-                room -= excerpt.narrow(own_room.min(FEW_LINES_EACH));
-                later_needs.next();
-                has_room
-            });
-        }
-        if self.is_unwritten()
-            && let Some(excerpt) = self.code.first_mut()
-            && let Some(number) = excerpt.number()
-        {
-            // The lines after a placeholder mostly belong to the next function.
-            excerpt.lines.truncate(number + 1 - excerpt.first);
-        }
+/// Orders the excerpts of several steps. Either of the first two steps may be the wrong one, so the first
+/// function of the second follows that of the first.
+fn interleaved(mut steps: Vec<Vec<Excerpt>>) -> Vec<Excerpt> {
+    let Some(first) = steps.first().and_then(|step| step.first()).cloned() else {
+        return steps.concat();
+    };
+    let is_other = |it: &Excerpt| first.number_of(&it.place).is_none();
+    if let Some(second) =
+        steps[1..].iter().filter_map(|step| step.first()).find(|it| is_other(it)).cloned()
+    {
+        steps[0].insert(1, second);
     }
+    steps.concat()
 }
 
 #[cfg(test)]
@@ -169,16 +173,16 @@ mod tests {
     fn only_the_lines_near_the_writes_of_a_step_are_quoted() {
         let excerpt = quoted(5, &[40, 20]);
         assert_eq!(excerpt.marked, [20, 40]);
-        assert_eq!(shown(&excerpt), [16, 17, 18, 19, 20, 21, 22, 36, 37, 38, 39, 40, 41]);
+        assert_eq!(shown(&excerpt), Vec::from_iter((17..=23).chain(37..=43)));
     }
 
     #[test]
-    fn a_section_of_code_that_shows_no_state_is_quoted_whole() {
+    fn a_section_of_code_that_shows_no_state_gets_more_room() {
         let step = Fact { source: Some("raft/a.rs:5".to_owned()), ..Fact::default() };
         let mut failure = Failure { trail: vec![step], ..Failure::default() };
         failure.quote(|_| Some(source()));
         let excerpt = failure.code.remove(0);
-        assert_eq!(shown(&excerpt), Vec::from_iter(4..=46));
+        assert_eq!(shown(&excerpt), Vec::from_iter(4..4 + LINES_EACH_WITHOUT_STATE));
         assert!(excerpt.is_marked(5));
     }
 
@@ -221,10 +225,19 @@ mod tests {
         let change =
             FieldChange { name: "term".to_owned(), source: write.clone(), ..Default::default() };
         let beginning = Some(Beginning::Method("handle".to_owned()));
-        let step = Fact { source: write, changes: vec![change], beginning, ..Fact::default() };
+        let step = Fact {
+            source: write,
+            changes: vec![change],
+            beginning,
+            section: Some(0),
+            ..Fact::default()
+        };
         let mut failure = with_state(vec![step]);
         failure.quote(|_| Some(source.to_owned()));
-        assert!(failure.to_string().contains("lib.rs:9, in `adopt`, which can change `term`"));
+        assert!(
+            failure.to_string().contains("lib.rs:9, in `adopt`, which changed `term`"),
+            "{failure}"
+        );
         failure.code.into_iter().filter_map(|it| it.function).collect()
     }
 
@@ -271,7 +284,7 @@ mod tests {
         let mut failure = Failure { kind, facts: vec![at(30)], ..Failure::default() };
         failure.focus = vec!["raft/a.rs:2".to_owned()];
         failure.quote(|_| Some(source()));
-        assert_eq!(shown(&failure.code[0]), Vec::from_iter(19..=30));
+        assert_eq!(shown(&failure.code[0]), Vec::from_iter(4..=30));
         failure.wrong_write = Some("raft/a.rs:2".to_owned());
         failure.quote(|_| Some(source()));
         assert_eq!(failure.code[0].function.as_deref(), Some("lock"));

@@ -1,20 +1,19 @@
 //! The source of one step of a trail, with marks at the lines that have changed the state.
 
-use crate::callees::{Functions, calls_in};
+use std::cmp::Reverse;
+
+use crate::callees::{Functions, assigns, calls_in};
 use crate::change::FieldChange;
 use crate::excerpt::Excerpt;
 use crate::failure::{Beginning, Fact, Link};
 
-const FUNCTIONS_MAX: usize = 10;
-/// A function that changed nothing is left out if fewer of its lines ran: it decided nothing
-/// either.
-const LINES_MIN: usize = 3;
+const FUNCTIONS_MAX: usize = 20;
+/// A helper is quoted only if it has one of these, and so computes something.
+const OPERATORS: [&str; 9] = [" < ", " <= ", " > ", " >= ", " == ", " != ", " / ", " - ", "if "];
 
 type Read<'a> = &'a dyn Fn(&str) -> Option<String>;
 
-/// Returns the critical section that contains `place`, then those in which `step` changed the
-/// state, and then the step's other functions: those that ran if that is known, or else the
-/// callees.
+/// Returns the functions of `step`, whose line is `place`, the most suspicious first.
 pub(crate) fn excerpts_of(step: &Fact, place: &str, read: Read<'_>) -> Vec<Excerpt> {
     let mut changes: Vec<_> = step.changes.iter().filter(|it| it.source.is_some()).collect();
     let is_at_place = |change: &&FieldChange| change.source.as_deref() == Some(place);
@@ -23,28 +22,69 @@ pub(crate) fn excerpts_of(step: &Fact, place: &str, read: Read<'_>) -> Vec<Excer
         changes.retain(is_at_place);
     }
     let mut excerpts = sections(step, place, &changes, read);
-    if step.lines_run.is_empty() && !changes.is_empty() {
-        add_callees(&mut excerpts, step, &changes, read);
+    if step.lines_run.is_empty() && step.section.is_some() {
+        add_callees(&mut excerpts, step, place, &changes, read);
     }
+    excerpts.sort_by_cached_key(is_trivial);
     excerpts
 }
 
+/// Whether the function only forwards a call or assigns a value.
+fn is_trivial(excerpt: &Excerpt) -> bool {
+    let is_statement = |number: &usize| !excerpt.line(*number).ends_with('{');
+    excerpt.condition_count() == 0
+        && excerpt.statements().into_iter().filter(is_statement).count() < 3
+}
+
+/// The functions that the essential lines of `excerpt` call. This is for Rust: a step in Go has these
+/// functions among the lines that ran.
+pub(crate) fn helpers_of(excerpt: &Excerpt, read: Read<'_>) -> Vec<Excerpt> {
+    let Some((file, _)) = excerpt.place.rsplit_once(':') else { return Vec::new() };
+    let functions = Functions::around(&excerpt.place, read);
+    let mut lines = Vec::from_iter(excerpt.essential());
+    lines.retain(|it| !excerpt.marked.contains(it));
+    let called = lines.iter().rev().flat_map(|it| functions.called_at(&format!("{file}:{it}")));
+    called.filter_map(|place| Excerpt::from_function(&place, read)).filter(computes).collect()
+}
+
+/// Whether the function has an algorithm of its own, which is as suspicious as its caller.
+fn has_loop(excerpt: &Excerpt) -> bool {
+    excerpt
+        .lines
+        .iter()
+        .any(|line| ["for ", "while "].iter().any(|it| line.trim_start().starts_with(it)))
+}
+
+fn computes(excerpt: &Excerpt) -> bool {
+    let mut lines = excerpt.statements().into_iter().map(|number| excerpt.line(number));
+    lines.any(|line| OPERATORS.iter().any(|operator| line.contains(operator)))
+}
+
 fn sections(step: &Fact, place: &str, changes: &[&FieldChange], read: Read<'_>) -> Vec<Excerpt> {
-    let mut marks: Vec<_> = changes.iter().filter_map(|change| change.source.clone()).collect();
     let ran = step
         .lines_run
         .iter()
         .flat_map(|(file, lines)| lines.iter().map(move |it| format!("{file}:{it}")));
     let ran = Vec::from_iter(ran);
+    let mut marks: Vec<_> =
+        changes.iter().flat_map(|change| writes_of(change, &ran, read)).collect();
     // The caller of a setter has made the decision, so it comes before the other writes.
+    let calls = calls_of(marks.first().map_or(place, String::as_str), &ran, read);
     let after_first = marks.len().min(1);
-    marks.splice(after_first..after_first, calls_of(&marks, &ran, read));
+    marks.splice(after_first..after_first, calls);
+
+    if marks.is_empty() && step.link == Link::Direct && step.event.is_some() {
+        // The line has sent or saved something, so only the conditions before it matter.
+        marks.push(place.to_owned());
+    }
 
     let mut excerpts: Vec<Excerpt> = Vec::new();
     for line in [place].into_iter().chain(marks.iter().chain(&ran).map(String::as_str)) {
         if excerpts.len() < FUNCTIONS_MAX && excerpts.iter().all(|it| it.number_of(line).is_none())
         {
-            excerpts.extend(Excerpt::from_critical_section(line, read));
+            let excerpt = Excerpt::from_critical_section(line, read);
+            let rest = excerpt.and_then(|it| excerpts.iter().try_fold(it, Excerpt::without));
+            excerpts.extend(rest);
         }
     }
     for excerpt in &mut excerpts {
@@ -53,33 +93,48 @@ fn sections(step: &Fact, place: &str, changes: &[&FieldChange], read: Read<'_>) 
         excerpt.marked.dedup();
         excerpt.keep_path(&step.lines_run);
     }
-    let is_central = |excerpt: &Excerpt| excerpt.place == place || !excerpt.marked.is_empty();
-    let central: Vec<_> = excerpts.iter().filter(|it| is_central(it)).cloned().collect();
-    excerpts.retain(|excerpt| {
-        let shown = excerpt.shown().count();
-        is_central(excerpt) || shown >= LINES_MIN && is_called_by(excerpt, &central)
+    let (mut central, mut others): (Vec<_>, Vec<_>) =
+        excerpts.into_iter().partition(|it| it.place == place || !it.marked.is_empty());
+    let near: Vec<_> = others.iter().filter(|it| is_called_by(it, &central)).cloned().collect();
+    // A function that is two calls away must have decided something.
+    others.retain(|it| {
+        near.contains(it) && computes(it) || it.condition_count() > 1 && is_called_by(it, &near)
     });
-    if step.link == Link::Next
-        && let [first, _, ..] = &excerpts[..]
-        && first.marked.is_empty()
-        && !marks.is_empty()
-    {
-        // The first function only waited for the reply, so it goes last.
-        excerpts.rotate_left(1);
-    } else if let [first, second, ..] = &mut excerpts[..]
-        && first.marked.is_empty()
-        && !first.is_path
-    {
-        // The first excerpt changed nothing: it is a helper that took the lock, or another thread
-        // did the work.
-        std::mem::swap(first, second);
+    if central.first().is_some_and(|first| first.marked.is_empty()) && !changes.is_empty() {
+        // The first function has changed nothing: it took the lock, or waited for the reply.
+        central.rotate_left(1);
     }
-    excerpts
+    central.extend(others);
+    if let Some(rest) = central.get_mut(1..) {
+        rest.sort_by_cached_key(|it| Reverse(it.condition_count()));
+    }
+    central
 }
 
-/// The lines in `ran` that call the function containing the first of `writes`.
-fn calls_of(writes: &[String], ran: &[String], read: Read<'_>) -> Vec<String> {
-    let Some(callee) = writes.first().and_then(|write| Excerpt::of(write, read)?.function) else {
+/// The lines that have made `change`. Go sees a change through a pointer only at a later line, so the
+/// lines that `ran` and assign the field count instead.
+fn writes_of(change: &FieldChange, ran: &[String], read: Read<'_>) -> Vec<String> {
+    let field = change.name.rsplit('.').next().and_then(|it| it.split('[').next());
+    let is_write = |place: &&String| {
+        let excerpt = Excerpt::of(place, read);
+        excerpt
+            .as_ref()
+            .and_then(Excerpt::own_line)
+            .zip(field)
+            .is_some_and(|(line, it)| assigns(line, it))
+    };
+    let source = change.source.iter();
+    let writes: Vec<_> = ran.iter().filter(is_write).cloned().collect();
+    if writes.is_empty() || source.clone().any(|it| writes.contains(it)) {
+        source.cloned().collect()
+    } else {
+        writes
+    }
+}
+
+/// The lines in `ran` that call the function containing the line `place`.
+fn calls_of(place: &str, ran: &[String], read: Read<'_>) -> Vec<String> {
+    let Some(callee) = Excerpt::of(place, read).and_then(|it| it.function) else {
         return Vec::new();
     };
     let is_call = |line: &&String| {
@@ -97,41 +152,48 @@ fn calls(line: &str, function: &str) -> bool {
     calls_in(line).contains(function)
 }
 
-/// Adds the functions that are called between the line of each change and the actual assignment.
-fn add_callees(excerpts: &mut Vec<Excerpt>, step: &Fact, changes: &[&FieldChange], read: Read<'_>) {
-    let Some(first) = excerpts.first() else { return };
-    let functions = Functions::around(&first.place, read);
+/// Adds the functions that are called between the line of each change and the actual assignment. The
+/// runtime sees only the outermost line of a step in Rust.
+fn add_callees(
+    excerpts: &mut Vec<Excerpt>,
+    step: &Fact,
+    place: &str,
+    changes: &[&FieldChange],
+    read: Read<'_>,
+) {
+    let functions = Functions::around(place, read);
     let beginning = match &step.beginning {
         Some(Beginning::Method(name)) => Some(name.as_str()),
         Some(Beginning::Line(line)) => functions.name_at(line),
         None => None,
     };
-    let own_count = excerpts.len();
-    let mut is_wrapper = true;
+    let mut inner = Vec::new();
     for FieldChange { name, source, .. } in changes {
-        let mut chain = functions.chain_from_line(source.as_deref().unwrap_or_default(), name);
-        is_wrapper &= chain.is_empty();
-        if chain.is_empty()
-            && let Some(beginning) = beginning
-        {
+        let source = source.as_deref().unwrap_or_default();
+        let mut chain = functions.chain_from_line(source, name);
+        let is_wrapper = chain.is_empty();
+        if is_wrapper && let Some(beginning) = beginning {
             chain = functions.chain_from_function(beginning, name);
         }
+        // The line of the step comes after the functions that do its work, and before any others.
+        let is_work = source == place || is_wrapper;
+        let known_count = excerpts.len();
         for mark in chain.iter().flatten() {
             add_mark(excerpts, mark, name, read);
         }
+        if is_work && inner.is_empty() {
+            inner.extend(excerpts.drain(known_count..).rev());
+            let builders = inner.first().map(|it| helpers_of(it, read));
+            let after_first = inner.len().min(1);
+            inner.splice(after_first..after_first, builders.into_iter().flatten().filter(has_loop));
+        }
     }
-    if excerpts.len() == own_count {
-        return;
+    if inner.is_empty() {
+        // This line has changed nothing that the source shows, but it has called these functions.
+        let called = functions.called_at(place).into_iter();
+        inner.extend(called.filter_map(|it| Excerpt::from_function(&it, read)).filter(computes));
     }
-    // A wrapper only runs a closure that does the real work, so the callees come before it.
-    excerpts.sort_by_key(|it| (is_wrapper && it.field.is_none(), is_single_statement(it)));
-}
-
-/// Whether the function has at most one statement, so that it only forwards a call or assigns a
-/// value.
-fn is_single_statement(excerpt: &Excerpt) -> bool {
-    let is_statement = |line: &&String| line.ends_with(';') || line.contains("if ");
-    excerpt.lines.iter().filter(is_statement).count() < 2
+    excerpts.splice(..0, inner);
 }
 
 /// Marks the line `place`, which can change `field`, and quotes its function if that is missing.

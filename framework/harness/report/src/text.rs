@@ -88,7 +88,7 @@ impl Excerpt {
     fn in_lines(&self) -> Vec<String> {
         let function = self.function.as_ref().map_or(String::new(), |it| format!(", in `{it}`"));
         let remark = match &self.field {
-            Some(field) => format!(", which can change `{field}`"),
+            Some(field) => format!(", which changed `{field}`"),
             None if self.is_path => ", only lines that ran".to_owned(),
             None => String::new(),
         };
