@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use lab_messages::Members;
 use lab_report::evidence::micros;
-use lab_report::{Fact, FactKind, seconds};
+use lab_report::{EventId, Fact, FactKind, seconds};
 
 use crate::{Breach, Check};
 
@@ -304,6 +304,16 @@ impl Violation {
     /// The violation's facts, one for each line. Servers are numbered among all servers of the run.
     #[doc(hidden)]
     pub fn facts(&self) -> Vec<Fact> {
+        self.facts_with_events(None, |_| None)
+    }
+
+    /// Like `facts`, with the event at which the violation was `found`, and that of each moment.
+    #[doc(hidden)]
+    pub fn facts_with_events(
+        &self,
+        found: Option<EventId>,
+        event_of: impl Fn(Moment) -> Option<EventId>,
+    ) -> Vec<Fact> {
         let offset = self.group.as_ref().map_or(0, |members| members.offset);
         let expected = format!("expected {}", self.expected);
         let expected = expected.lines().map(|line| Fact::new(FactKind::Expected, line));
@@ -314,6 +324,7 @@ impl Violation {
         facts.iter_mut().take(first_seen + 1).for_each(|fact| fact.server = actor);
         if let Some(fact) = facts.get_mut(first_seen) {
             fact.at_us = self.report.found_at.map(micros);
+            fact.event = found;
         }
         for moment in &self.report.moments {
             let (Moment::Server(_, at) | Moment::Client(_, at) | Moment::At(at)) = *moment;
@@ -322,6 +333,7 @@ impl Violation {
                 continue;
             };
             fact.at_us = Some(micros(at));
+            fact.event = event_of(*moment);
             (fact.server, fact.client) = match *moment {
                 Moment::Server(server, _) => (Some(offset + server), None),
                 Moment::Client(client, _) => (None, Some(client)),

@@ -13,10 +13,11 @@ mod trigger;
 
 pub use lines::line_of;
 pub use recording::{
-    ActionKind, Body, Call, Context, Entry, Gap, Operation, Prints, Purpose, Query, Recorder,
-    SentEntry, ServerAction, Thread, Trace, WaitEnd,
+    ActionKind, Body, Call, CallEvents, Context, Entry, Gap, Operation, Prints, Purpose, Query,
+    Recorder, SavedSnapshot, SentEntry, ServerAction, Snapshots, Thread, Trace, WaitEnd,
 };
 pub use state::{
-    Bracket, Compound, Fields, Item, Path, Section, Selection, State, StateHistory, Version, brief,
+    Bracket, Compound, Fields, Item, Path, Search, Section, Selection, State, StateHistory, Turn,
+    Version, brief,
 };
 pub use trigger::Trigger;

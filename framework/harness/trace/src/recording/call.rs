@@ -4,6 +4,7 @@ use std::ops::Deref;
 use std::time::Duration;
 
 use lab_messages::{EntryId, Party, Reply, Rpc, cut, in_brief};
+use lab_report::EventId;
 use labgob::Value;
 use labrt_host::Place;
 use smallvec::SmallVec;
@@ -53,6 +54,27 @@ pub struct Call {
     pub delivered: Option<Duration>,
     /// The first line that the caller reached after the call had ended.
     pub resumed_at: Option<Place>,
+    /// The events of its stages.
+    pub events: CallEvents,
+}
+
+/// The identifiers of the events of a [`Call`].
+#[derive(Clone, Copy)]
+pub struct CallEvents {
+    /// The request has left.
+    pub sent: EventId,
+    /// The handler has begun.
+    pub arrived: Option<EventId>,
+    /// The reply has left.
+    pub answered: Option<EventId>,
+    /// The reply has arrived.
+    pub delivered: Option<EventId>,
+}
+
+impl CallEvents {
+    pub(super) fn new(sent: EventId) -> Self {
+        Self { sent, arrived: None, answered: None, delivered: None }
+    }
 }
 
 /// The bytes of a message. They are empty if the trace has kept only a summary.

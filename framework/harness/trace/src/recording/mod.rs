@@ -4,14 +4,16 @@
 mod call;
 mod prints;
 mod recorder;
+mod snapshots;
 mod threads;
 mod timeouts;
 mod trace;
 mod variables;
 mod witness;
 
-pub use call::{Body, Call};
+pub use call::{Body, Call, CallEvents};
 pub use prints::Prints;
 pub use recorder::{Purpose, Recorder};
+pub use snapshots::{SavedSnapshot, Snapshots};
 pub use threads::{Context, Gap, Thread, WaitEnd};
 pub use trace::{ActionKind, Entry, Operation, Query, SentEntry, ServerAction, Trace};

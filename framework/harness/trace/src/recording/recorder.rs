@@ -4,7 +4,6 @@ use std::sync::Arc;
 
 use lab_cluster::{Event, Observer};
 use lab_messages::{Parties, Party, Transit};
-use lab_report::evidence::micros;
 use labapi::SaveChange;
 use labrt_host::watch::{
     Checkpoint, Inspector, Journal, Undescribed, after_turns, inspect, keep_journal, position,
@@ -102,7 +101,10 @@ impl Recorder {
         let trigger = trace.threads.all.get(&thread).map(|thread| thread.trigger);
         let states = trace.states.as_mut()?;
         let result = change(states, trigger);
-        trace.threads.section_count = states.sections.len();
+        let count = states.sections.len();
+        for section in std::mem::replace(&mut trace.threads.section_count, count)..count {
+            trace.push(Entry::Section(section));
+        }
         Some(result)
     }
 }
@@ -144,8 +146,8 @@ impl Observer for Recorder {
     }
 
     fn see_save(&self, change: SaveChange, raft_state: &[u8], snapshot: &[u8]) {
-        if change == SaveChange::Snapshot && snapshot.is_empty() {
-            self.0.lock().trace.erasing_saves.insert(micros(now()));
+        if change == SaveChange::Snapshot {
+            self.add(current_machine, |trace| trace.see_snapshot(snapshot));
         }
         if let Some(by) = position() {
             self.add_to_states(by.thread, |states, trigger| {

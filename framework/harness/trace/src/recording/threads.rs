@@ -55,6 +55,8 @@ pub struct Thread {
     pub last_step: Option<(Place, Duration)>,
     /// The beginning of its last wait.
     pub waited_since: Option<Duration>,
+    /// The line of its last wait for a channel or a condition.
+    pub waited_at: Option<Place>,
     /// The end of its last wait for a channel or a condition.
     pub wait_end: Option<WaitEnd>,
     /// For a thread of `make`: its last lock in the crate that spawned it.
@@ -124,6 +126,13 @@ impl Threads {
         Some(Context { thread, place, trigger, section_count: self.section_count })
     }
 
+    /// Like `context`, but at the thread's last lock in its own crate. For a service that calls its Raft,
+    /// that is a line of the service.
+    pub(crate) fn context_at_home(&self, position: Position) -> Option<Context> {
+        let place = self.all.get(&position.thread)?.own_lock.unwrap_or(position.place);
+        Some(Context { place, ..self.context(position)? })
+    }
+
     pub(crate) fn begins_call(&mut self, thread: u64, call: usize) {
         if let Some(thread) = self.all.get_mut(&thread) {
             thread.calling = Some(call);
@@ -173,6 +182,7 @@ impl Threads {
         thread.last_lock = None;
         thread.waited_since = Some(at);
         if is_for_news(operation) {
+            thread.waited_at = Some(by.place);
             self.timeouts.begins(by.place);
         }
     }
@@ -206,6 +216,7 @@ impl Threads {
                 && !is_submission_file(new.place.file()),
             last_step: None,
             waited_since: None,
+            waited_at: None,
             wait_end: None,
             own_lock: None,
             trigger,
@@ -245,9 +256,9 @@ impl Threads {
         }
         let Some(context) = self.context(from) else { return };
         let is_channel = matches!(operation, Operation::Send | Operation::Receive);
-        let lock = self.all[&from.thread].own_lock.unwrap_or(from.place);
+        let waker = self.context_at_home(from).unwrap_or(context);
         if let Some(receiver) = self.all.get_mut(&to.thread) {
-            receiver.wait_end = Some(WaitEnd::Woken(Context { place: lock, ..context }, at));
+            receiver.wait_end = Some(WaitEnd::Woken(waker, at));
             receiver.trigger = context.trigger;
             receiver.sender = is_channel.then_some(context);
         }

@@ -1,15 +1,16 @@
 //! The data of a recorded run: its calls, the actions of its servers, and the operations of its
 //! clients.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
 use lab_cluster::{AskedFor, ClientRequest, Event};
 use lab_history::KvInput;
-use lab_messages::{GroupIndex, Members, Parties, Party};
+use lab_messages::{GroupIndex, Members, Parties, Party, ServerId};
+use lab_report::{EventId, SectionId};
 use lab_rules::voters::ServerSet;
-use lab_rules::{OpenRead, VotersAnswer};
+use lab_rules::{Moment, OpenRead, VotersAnswer};
 use labapi::extensions::Declined;
 use labapi::{Config, SaveChange, State};
 use labrpc_host::Stage;
@@ -18,6 +19,7 @@ use labrt_host::watch::JournalEntry;
 use smallvec::SmallVec;
 
 use super::call::Call;
+use super::snapshots::Snapshots;
 use super::threads::{Context, Threads};
 use super::timeouts::Timeouts;
 use super::variables::Watched;
@@ -26,7 +28,9 @@ use crate::state::StateHistory;
 /// Everything that was recorded about one run.
 #[derive(Default)]
 pub struct Trace {
-    /// All events in their order. `None` if nobody will draw them.
+    /// The time and the party of each event, by its identifier.
+    pub(crate) events: Vec<(Duration, Party)>,
+    /// The events in their order, and the entries between them. `None` if nobody will draw them.
     pub timeline: Option<Vec<(Duration, Entry)>>,
     /// `None` unless the run is recorded for its variables.
     pub(crate) watched: Option<Watched>,
@@ -48,8 +52,10 @@ pub struct Trace {
     pub operations: Vec<Operation>,
     /// The answers of the controller.
     pub queries: Vec<Query>,
-    /// Each configuration, with the time at which it was made.
-    pub configs: Vec<(Duration, Config)>,
+    /// Each configuration, with the event that made it.
+    pub configs: Vec<(EventId, Config)>,
+    /// The snapshots that the servers have saved.
+    pub snapshots: Snapshots,
     /// The target configuration of each call of `change_voters`.
     pub targets: Vec<ServerSet>,
     /// The answers of `voters_at`.
@@ -59,8 +65,6 @@ pub struct Trace {
     /// The timeouts of the same trial when one parameter has its ordinary value, if the trial then
     /// passes.
     pub timeouts_if_passed: Option<Timeouts>,
-    /// The times of the saves that have erased a snapshot, in microseconds.
-    pub(crate) erasing_saves: BTreeSet<u64>,
     /// The real state of the servers. `None` if the run was not recorded for it.
     pub states: Option<StateHistory>,
     /// The party on each machine.
@@ -68,8 +72,11 @@ pub struct Trace {
     pub(crate) byte_count: usize,
 }
 
-/// One event of the timeline.
+/// One entry of the timeline. Only `Cluster` and `Message` are events with an identifier, because each
+/// replay of a run has the same ones.
 pub enum Entry {
+    /// The critical section with this identifier begins.
+    Section(SectionId),
     /// An event of the cluster, and the line at which it happened.
     Cluster(Box<Event>, Option<Place>),
     /// A stage of the call at this index in [`Trace::calls`].
@@ -85,6 +92,8 @@ pub enum Entry {
 pub struct ServerAction {
     /// Its time.
     pub at: Duration,
+    /// Its event.
+    pub event: EventId,
     /// The server.
     pub by: Party,
     /// The action.
@@ -126,6 +135,8 @@ pub enum ActionKind {
 pub struct SentEntry {
     /// The time at which it was first sent.
     pub at: Duration,
+    /// The event of that request.
+    pub event: EventId,
     /// The leader that first sent it.
     pub by: Party,
     /// The bytes of its command.
@@ -142,6 +153,10 @@ pub struct Operation {
     pub request: ClientRequest,
     /// The time at which the operation was called.
     pub called: Duration,
+    /// The event of its call.
+    pub event: EventId,
+    /// The event of its return.
+    pub end: Option<EventId>,
     /// The time at which it returned.
     pub returned: Option<Duration>,
     /// Its result as text. Empty until it returns.
@@ -152,6 +167,8 @@ pub struct Operation {
 pub struct Query {
     /// The time of the answer.
     pub at: Duration,
+    /// The event of the answer.
+    pub event: EventId,
     /// The party that has asked.
     pub by: Party,
     /// The number of the requested configuration. `None` for the latest one.
@@ -161,9 +178,28 @@ pub struct Query {
 }
 
 impl Trace {
-    /// Whether the save at this time replaced a snapshot with an empty one.
-    pub fn has_erased_snapshot(&self, at_us: u64) -> bool {
-        self.erasing_saves.contains(&at_us)
+    /// The time of an event.
+    pub fn time_of(&self, event: EventId) -> Duration {
+        self.events[event].0
+    }
+
+    /// The event with which the run has failed. A failure that the runtime has found follows all others.
+    pub fn failure_event(&self) -> EventId {
+        self.events.len() - usize::from(self.is_over)
+    }
+
+    /// The event that a check has recalled. A check runs without a trace, so it knows only the instant.
+    /// Each step of a thread has an instant of its own. `group` is the one that the check is about.
+    pub fn event_of(&self, moment: Moment, group: Option<GroupIndex>) -> Option<EventId> {
+        let group = group.unwrap_or(GroupIndex(0));
+        let (at, party) = match moment {
+            Moment::Server(number, at) => (at, Some(Party::Server(ServerId { group, number }))),
+            Moment::Client(client, at) => (at, Some(Party::Client(client))),
+            Moment::At(at) => (at, None),
+        };
+        let first = self.events.partition_point(|(time, _)| *time < at);
+        let mut step = self.events[first..].iter().take_while(|(time, _)| *time == at);
+        Some(first + step.position(|(_, by)| party.is_none_or(|party| party == *by))?)
     }
 }
 

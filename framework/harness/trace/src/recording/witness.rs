@@ -5,12 +5,13 @@ use std::time::Duration;
 use lab_cluster::{Event, ServerEvent};
 use lab_messages::{AppendArgs, EntryId, Party, Request, Rpc, Transit, sender};
 use lab_record::Variables;
+use lab_report::EventId;
 use labrpc_host::Stage;
 use labrt_host::watch::{self, JournalEntry, position};
 use labrt_host::{Place, guest, now};
 use smallvec::SmallVec;
 
-use super::call::{Body, Call};
+use super::call::{Body, Call, CallEvents};
 use super::threads::{Context, News};
 use super::trace::{ActionKind, Entry, Operation, Query, SentEntry, ServerAction, Trace};
 use crate::lines::line_of;
@@ -34,6 +35,16 @@ impl Trace {
         if let Some(timeline) = &mut self.timeline {
             timeline.push((now(), entry));
         }
+    }
+
+    /// The identifier of the event that is being recorded.
+    fn this_event(&self) -> EventId {
+        self.events.len()
+    }
+
+    fn push_event(&mut self, party: Party, entry: Entry) {
+        self.events.push((now(), party));
+        self.push(entry);
     }
 
     pub(super) fn read(&mut self, entry: JournalEntry) {
@@ -92,14 +103,17 @@ impl Trace {
                     client,
                     request,
                     called: now(),
+                    event: self.this_event(),
+                    end: None,
                     returned: None,
                     answer: String::new(),
                 });
             }
             Event::Returns(client, answer) => self.ends_operation(*client, answer),
-            Event::Configuration(config) => self.configs.push((now(), config.clone())),
+            Event::Configuration(config) => self.configs.push((self.this_event(), config.clone())),
             &Event::Query { ref by, asked, got } => {
-                self.queries.push(Query { at: now(), by: self.directory.party(by), asked, got });
+                let by = self.directory.party(by);
+                self.queries.push(Query { at: now(), event: self.this_event(), by, asked, got });
             }
             Event::Failure(_) => self.is_over = true,
             Event::InitialVoters(..)
@@ -108,7 +122,20 @@ impl Trace {
             | Event::Step(_)
             | Event::Warning(_) => {}
         }
-        self.push(Entry::Cluster(Box::new(event), place));
+        let party = match &event {
+            Event::Server(server, _) => Party::Server(*server),
+            Event::Calls(client, _) | Event::Returns(client, _) => Party::Client(*client),
+            _ => Party::Test,
+        };
+        self.push_event(party, Entry::Cluster(Box::new(event), place));
+    }
+
+    pub(super) fn see_snapshot(&mut self, bytes: &[u8]) {
+        if let Some(position) = position()
+            && let Some(server) = position.machine.and_then(|machine| self.party_on(machine))
+        {
+            self.snapshots.add(now(), server, self.threads.context_at_home(position), bytes);
+        }
     }
 
     /// Records an event of `server`. Returns the source line of the event, if that is known.
@@ -153,7 +180,8 @@ impl Trace {
 
     fn add(&mut self, by: Party, kind: ActionKind, context: Option<Context>) {
         if self.is_whole() {
-            self.actions.push(ServerAction { at: now(), by, kind, context });
+            let event = self.this_event();
+            self.actions.push(ServerAction { at: now(), event, by, kind, context });
         }
     }
 
@@ -178,6 +206,7 @@ impl Trace {
                     answer: None,
                     delivered: None,
                     resumed_at: None,
+                    events: CallEvents::new(self.calls[place].events.sent),
                     ..self.calls[place].clone()
                 };
                 place = self.calls.len();
@@ -194,17 +223,22 @@ impl Trace {
             }
             Stage::ReplyDelivered => {
                 self.calls[place].delivered = Some(at);
+                self.calls[place].events.delivered = Some(self.this_event());
                 if let Some(sender) = self.calls[place].sender {
                     self.threads.ends_call(sender.thread);
                 }
             }
             Stage::RequestSent | Stage::RequestDropped(_) | Stage::ReplyDropped(_) => {}
         }
-        self.push(Entry::Message(place, stage));
+        let call = &self.calls[place];
+        let is_at_caller = matches!(stage, Stage::RequestSent | Stage::ReplyDelivered);
+        let party = if is_at_caller { call.from } else { call.to };
+        self.push_event(party, Entry::Message(place, stage));
     }
 
     fn arrives(&mut self, place: usize, at: Duration) {
         self.calls[place].arrived = Some(at);
+        self.calls[place].events.arrived = Some(self.this_event());
         self.threads.arriving = Some((place, self.calls[place].method));
     }
 
@@ -213,6 +247,7 @@ impl Trace {
         let body = if self.is_whole() { body } else { body.shortened() };
         self.byte_count += body.len();
         self.calls[place].reply = Some((transit.event.at, body));
+        self.calls[place].events.answered = Some(self.this_event());
         self.calls[place].answer = Some(transit.reply());
         self.add(self.calls[place].to, ActionKind::Answers(place), self.context());
     }
@@ -272,6 +307,7 @@ impl Trace {
             answer: None,
             delivered: None,
             resumed_at: None,
+            events: CallEvents::new(self.this_event()),
         });
         self.add(from, ActionKind::Sends(place), sender);
     }
@@ -279,12 +315,13 @@ impl Trace {
     /// Records the entries of a request, and returns their terms in the form that a [`Call`]
     /// stores.
     fn appends(&mut self, by: Party, args: &AppendArgs<'_>) -> SmallVec<[(u64, usize); 1]> {
+        let event = self.this_event();
         for (index, entry) in (args.prev.index + 1..).zip(&args.entries) {
             let (Some(group), Some(entry)) = (by.group(), entry) else { continue };
             let known = self.entries.entry((group, index, entry.term)).or_insert_with(|| {
                 let command = entry.command.bytes().to_vec();
                 self.byte_count += command.len();
-                SentEntry { at: now(), by, command, latest_term: 0 }
+                SentEntry { at: now(), event, by, command, latest_term: 0 }
             });
             known.latest_term = known.latest_term.max(args.term);
         }
@@ -297,9 +334,11 @@ impl Trace {
     /// Ends the client's innermost open operation. Operations nest, because those of a distributed
     /// lock consist of those of its clerk.
     fn ends_operation(&mut self, client: usize, answer: &str) {
+        let event = self.this_event();
         let is_open = |it: &&mut Operation| it.client == client && it.returned.is_none();
         if let Some(operation) = self.operations.iter_mut().rfind(is_open) {
             operation.returned = Some(now());
+            operation.end = Some(event);
             answer.clone_into(&mut operation.answer);
         }
     }

@@ -2,7 +2,7 @@
 //! run may have 100,000 critical sections.
 //!
 //! The first replay records all sections until its budget is spent, which is enough for most failures.
-//! Otherwise a second replay records the sections that matter.
+//! Otherwise further replays record the sections that matter.
 
 use std::collections::BTreeSet;
 
@@ -13,9 +13,9 @@ const FIRST_BYTES: usize = 6 << 20;
 /// The budget grows by this much with each section, so that the first replay keeps sampling the
 /// size of the states.
 const BYTES_PER_SECTION: usize = 32;
-/// The second replay plans this much for each of three groups of sections. See [`plan`].
+/// A further replay plans this much for each of three groups of sections. See [`plan`].
 const PLANNED_BYTES: usize = 4 << 20;
-/// The hard limit of the second replay, whose plan is based only on estimates.
+/// The hard limit of a further replay, whose plan is based only on estimates.
 const SECOND_BYTES: usize = 32 << 20;
 
 /// The sections that a replay records.
@@ -57,7 +57,7 @@ impl Budget {
     }
 }
 
-/// Plans the second replay. Adds three groups of sections to `selected`: the first `related` ones,
+/// Plans a further replay. Adds three groups of sections to `selected`: the first `related` ones,
 /// the last suspect ones, and the last ones of all. Only sections that satisfy `is_in_time` are
 /// added.
 pub(super) fn plan(

@@ -10,7 +10,7 @@ use std::time::Duration;
 use labrt_host::watch::{Access, Checkpoint, DESCRIPTION_BYTES_MAX, Position, Undescribed};
 use labrt_host::{Place, now};
 
-use super::budget::{Budget, Selection, plan};
+use super::budget::{Budget, Selection};
 use super::fields::Fields;
 use super::saved;
 use super::section::{Section, Version};
@@ -269,23 +269,5 @@ impl StateHistory {
     pub fn counting(&self) -> impl DoubleEndedIterator<Item = (usize, &Section)> {
         let all = self.sections.iter().enumerate();
         all.filter(|(_, section)| self.counts(&self.states[section.state]))
-    }
-
-    /// The selection for a second replay: the `needed` sections, the first `related` ones, and the last
-    /// ones up to `until`.
-    pub fn plan(&self, needed: &BTreeSet<usize>, related: &[usize], until: Duration) -> Selection {
-        let machine = |section: &Section| self.states[section.state].machine;
-        let suspects: BTreeSet<_> = needed.iter().map(|it| machine(&self.sections[*it])).collect();
-        let mut selected = needed.clone();
-        if !self.has_shown_state() {
-            // The changes of a save are found by comparing it with the previous save, so record
-            // both.
-            for place in needed {
-                let state = self.sections[*place].state;
-                selected.extend(self.sections[..*place].iter().rposition(|it| it.state == state));
-            }
-        }
-        let is_suspect = |section: &Section| suspects.contains(&machine(section));
-        plan(&self.sections, selected, related, is_suspect, |section| section.began <= until)
     }
 }

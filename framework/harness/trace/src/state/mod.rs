@@ -2,6 +2,7 @@
 //!
 //! * `history` keeps the state after each line that may have changed it, as far as `budget` allows
 //! * `syntax` splits a value into its parts, `difference` compares two, and `brief` shortens one
+//! * `search` finds the section at which a state changed, over several replays
 //! * `saved` reads the saves of code that shows no state
 
 mod brief;
@@ -10,6 +11,7 @@ mod difference;
 mod fields;
 mod history;
 mod saved;
+mod search;
 mod section;
 mod syntax;
 
@@ -17,5 +19,6 @@ pub use brief::brief;
 pub use budget::Selection;
 pub use fields::Fields;
 pub use history::{Path, State, StateHistory};
+pub use search::{Search, Turn};
 pub use section::{Section, Version};
 pub use syntax::{Bracket, Compound, Item};

@@ -60,6 +60,25 @@ impl<'a> Compound<'a> {
         Self::parse(unwrapped(text))
     }
 
+    /// Whether two texts are the same value. A map or a set may list its items in any order.
+    pub fn are_equal(one: &str, other: &str) -> bool {
+        if one == other || one.len() != other.len() {
+            return one == other;
+        }
+        let (Some(mut one), Some(mut other)) = (Compound::parse(one), Compound::parse(other))
+        else {
+            return false;
+        };
+        if one.bracket == Bracket::Curly {
+            one.items.sort_by_key(|item| (item.key, item.value));
+            other.items.sort_by_key(|item| (item.key, item.value));
+        }
+        let mut pairs = one.items.iter().zip(&other.items);
+        (one.name, one.bracket, one.items.len()) == (other.name, other.bracket, other.items.len())
+            && pairs
+                .all(|(one, other)| one.key == other.key && Self::are_equal(one.value, other.value))
+    }
+
     /// Whether this is a struct. A map has no name, or has keys that are not identifiers.
     pub fn is_struct(&self) -> bool {
         !self.name.is_empty() && self.has_keys() && self.keys().all(is_name)
@@ -187,6 +206,13 @@ mod tests {
         let expected =
             [(Some(r#""a: {""#), r#"('}', "\", ")"#), (Some(r#""b\\""#), r#"('\'', "é")"#)];
         assert_eq!(items(&text), Some(expected.to_vec()));
+    }
+
+    #[test]
+    fn the_order_of_a_map_does_not_count_but_that_of_a_list_does() {
+        assert!(Compound::are_equal("S { a: {1: 2, 3: 4} }", "S { a: {3: 4, 1: 2} }"));
+        assert!(!Compound::are_equal("S { a: {1: 2, 3: 4} }", "S { a: {3: 2, 1: 4} }"));
+        assert!(!Compound::are_equal("S { a: [1, 2] }", "S { a: [2, 1] }"));
     }
 
     #[test]
