@@ -14,7 +14,7 @@ def sent(server: Server, method: str) -> list[Request]:
     return [it for it in server.requests if it.method == method]
 
 
-@claim(rf"{AT} restarted", rf"{SERVER} restarted (?:after that write, )?at {TIME}")
+@claim(rf"{AT} restarted")
 def has_restarted(server: Server, match: Match) -> bool | None:
     starts = server.messages["start"]
     return any(is_near(at, match) for at, _ in starts) if starts else None
@@ -31,7 +31,7 @@ def has_not_applied(server: Server, match: Match) -> bool:
     return all(int(it) <= int(match["index"]) for it in server.values("applied")[-1:])
 
 
-@claim(rf"{AT} accepted a command for {INDEX}", rf"{SERVER} had accepted {INDEX}")
+@claim(rf"{AT} accepted a command for {INDEX}")
 def has_accepted_command(server: Server, match: Match) -> bool:
     return any(it.role == "Leader" and int(match["index"]) <= it.last for it in server.states)
 
@@ -66,7 +66,6 @@ def has_sent_as_leader(server: Server, match: Match) -> bool:
 @claim(
     rf"{SERVER} asked for votes(?: in {TERM})?",
     rf"{SERVER} sent \d+ requests? for {TERM}",
-    rf"{SERVER} gave its vote in {TERM}, in which it had asked",
 )
 def has_asked_for_votes(server: Server, match: Match) -> bool | None:
     if not any(sent(it, "vote") for it in server.cluster.values()):
@@ -74,7 +73,7 @@ def has_asked_for_votes(server: Server, match: Match) -> bool | None:
     return any(number(match, "term") in (None, it.term) for it in sent(server, "vote"))
 
 
-@claim(rf"{SERVER} sent \d+ requests? for {TERM}, and got (?P<count>\d+) vote", rf"{SERVER} [^\n]*{TERM} with (?P<count>\d+) vote")
+@claim(rf"{SERVER} sent \d+ requests? for {TERM}, and got (?P<count>\d+) vote")
 def has_got_votes(server: Server, match: Match) -> bool:
     return int(match["count"]) <= server.vote_count(int(match["term"]))
 
@@ -111,7 +110,7 @@ def has_got_heartbeat(server: Server, match: Match) -> bool:
     return any(len(it) == 6 and it[4] == "0" for it in map(scalars, server.values("request", time_us(match))))
 
 
-@claim(rf"{AT} got (?:an entry for|entries up to) {INDEX}", rf"{AT} got a request after {INDEX}")
+@claim(rf"{AT} got (?:an entry for|entries up to) {INDEX}")
 def has_got_entry(server: Server, match: Match) -> bool:
     requests = [list(map(int, it)) for it in map(scalars, server.values("request", time_us(match))) if len(it) == 6]
     return any(it[2] <= int(match["index"]) <= it[2] + it[4] for it in requests)
@@ -143,7 +142,7 @@ def is_alone(server: Server, _: Match) -> bool:
     return not server.peers()
 
 
-@claim(rf"the voters at {INDEX} lack {SERVER}", rf"the last applied configuration lacks {SERVER}")
+@claim(rf"the voters at {INDEX} lack {SERVER}")
 def is_no_voter(server: Server, match: Match) -> bool:
     answers = [(int(scalars(it)[0]), it) for other in server.cluster.values() for it in other.values("voters")]
     index = number(match, "index")

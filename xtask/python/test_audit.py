@@ -112,7 +112,7 @@ class WholeRuns(unittest.TestCase):
         for reason, true, false in [
             ("server 0 asked for votes at {} s, and has sent no request since", 0.002, 0.0),
             ("server 0 sent 2 requests for term 1, and got {} votes", 1, 2),
-            ("server 1 restarted at {} s", 0.05, 0.06),
+            ("at {} s, server 1 restarted", 0.05, 0.06),
             ("server 0 has shown no later term than {}", 1, 0),
         ]:
             with self.subTest(reason):

@@ -321,7 +321,7 @@ fn a_failure_names_the_command_that_repeats_it() {
     ran.ends_with(101)
         .says("2A::initial_election FAIL  no leader is elected")
         .says("--test battery -- --exact 2A::initial_election --clock virtual --seed 7")
-        .says("hint E9")
+        .says("look at E9")
         .says(concat!("version framework ", env!("CARGO_PKG_VERSION"), ", event hash "));
 }
 
@@ -379,7 +379,7 @@ fn one_mistake_is_one_cause() {
         .says("fails   2A::initial_election, 2A::re_election, 2A::many_elections\n")
         .is_silent_about("failures:");
     assert_eq!(ran.out.matches("\npicture ").count(), 1, "one picture: {}", ran.out);
-    assert_eq!(ran.out.matches("\nhint ").count(), 1, "one whole failure: {}", ran.out);
+    assert_eq!(ran.out.matches("\nlook at ").count(), 1, "one whole failure: {}", ran.out);
 }
 
 fn failed_tests_run_again_with_their_seeds_until_they_pass() {

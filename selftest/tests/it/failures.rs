@@ -139,10 +139,8 @@ fn a_deadlock_names_a_second_rule_only_if_a_thread_waits_for_more_than_a_lock() 
 }
 
 #[test]
-fn a_wait_under_a_lock_names_a_second_rule_only_for_a_snapshot() {
-    let test = "2X::no_wait_under_lock";
-    names(&run_targeting::<SleepsUnderTheMainLock<true>>(test, &[]), "L4", Some("N8"));
-    names(&run_targeting::<SleepsUnderTheMainLock<false>>(test, &[]), "L4", None);
+fn a_wait_under_a_lock_names_no_second_rule() {
+    names(&run_targeting::<SleepsUnderTheMainLock>("2X::no_wait_under_lock", &[]), "L4", None);
 }
 
 #[track_caller]

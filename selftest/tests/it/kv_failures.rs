@@ -66,7 +66,7 @@ fn an_append_is_applied_twice() {
 #[test]
 fn a_read_of_an_old_value_is_called_that() {
     let run = fails::<Stale>("3X::hot_key", Breach::STALE_READ);
-    assert!(run.text().contains("hint K1 "), "the hint must belong to the rule: {}", run.text());
+    assert!(run.text().contains("look at K1 "), "{}", run.text());
     assert!(run.text().contains("hot"), "the evidence names the key: {}", run.text());
     let evidence = run.findings.evidence.as_ref().expect("not linearizable, and why");
     assert_eq!(evidence.key, "hot", "{}", run.text());

@@ -53,9 +53,11 @@ fn a_step_has_the_fields_that_it_has_changed_each_with_its_line() {
 }
 
 #[test]
-fn a_run_that_passes_records_no_state() {
+fn the_picture_of_a_run_that_passes_has_real_state() {
     let (run, picture) = drawn(named("2B::basic_agree"), Submission::of::<raft::Raft>());
-    assert!(run.failure().is_none() && picture.states.is_empty(), "{}", run.text());
+    assert!(run.failure().is_none(), "{}", run.text());
+    let mut fields = picture.states.iter().flat_map(|it| &it.fields);
+    assert!(fields.any(|(name, value)| name == "commit_index" && value == "3"));
 }
 
 #[derive(Default)]

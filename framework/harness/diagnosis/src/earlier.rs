@@ -107,18 +107,3 @@ fn replaced_entries<'a>(run: &Run<'a>) -> Option<&'a Violation> {
     }
     linked(run).find(|it| it.breach == Breach::STALE_LEADER_ACCEPTED)
 }
-
-/// The most severe missing save that can cause the failure, and the rule that explains both.
-pub(crate) fn missing_save(findings: &Findings) -> Option<(Breach, RuleId)> {
-    let rules = findings.violation.as_ref()?.breach.rules;
-    let with_common_rule = |breach: Breach| {
-        let rule = breach.rules.iter().find(|rule| rules.contains(rule))?;
-        Some((breach, RuleId::parse(rule)?))
-    };
-    let unsaved = findings
-        .warnings
-        .iter()
-        .map(|warning| warning.breach)
-        .filter(|breach| breach.is_missing_save);
-    unsaved.filter_map(with_common_rule).min_by_key(|(it, _)| it.severity != Severity::Latent)
-}

@@ -52,8 +52,10 @@ pub struct Diagnosis {
     pub has_state: bool,
     /// The parts of the servers' state that were not recorded, each with the reason.
     pub state_gaps: Vec<String>,
-    /// The critical sections that a second replay should record, if the budget was too small for all.
+    /// The critical sections that the next replay should record, if the budget was too small for all.
     pub state_to_record: Option<Selection>,
+    /// Whether the trail needs that replay to find where a value went wrong.
+    pub is_searching: bool,
 }
 
 impl Diagnosis {
@@ -91,13 +93,6 @@ impl Run<'_> {
         let mut evidence = self.follow(followed);
         let breach = followed.map(|it| it.breach);
 
-        let mut unsaved = None;
-        if earlier.is_none() && evidence.has_lost_write {
-            unsaved = earlier::missing_save(self.findings);
-        }
-        if let Some((_, rule)) = unsaved {
-            suspects.reasons.add_origin(rule);
-        }
         suspects.add_evidence(&mut evidence, breach);
         if self.has_provoked() {
             suspects.reasons.add_test(&self.test, self.findings.setup.suspect);
@@ -114,18 +109,23 @@ impl Run<'_> {
                 }
                 guesses.sort_by_key(|guess| Some(guess.rule) != evidence.rule_of_write);
                 guesses.truncate(GUESSES_MAX);
-                let mut known = unsaved.map(|(_, rule)| rule).or(suspects.proven);
+                let mut known = suspects.proven;
                 if self.violation().is_none() {
                     // An assertion only notices what the wrong write has done.
                     known = evidence.rule_of_write.or(known);
                 }
                 let likeliest = known.or(supported_guess(&guesses, breach));
-                let hint = hint(likeliest, suspects.proven, breach, evidence.advice);
+                let mut hint = hint(likeliest, suspects.proven, breach, evidence.advice);
+                // The general hint of a rule may describe what the code already does. A symptom alone
+                // does not show that this is wrong.
+                let is_supported =
+                    known.is_some() || guesses.first().is_some_and(Guess::is_supported);
+                hint.take_if(|it| !is_supported && it.id == it.rule);
                 (guesses, hint)
             }
         };
         Diagnosis {
-            origin: unsaved.map(|(breach, _)| breach),
+            origin: None,
             proven: suspects.proven,
             guesses,
             suspects: suspects.rules,
@@ -138,6 +138,7 @@ impl Run<'_> {
                 .is_some_and(StateHistory::has_shown_state),
             state_gaps: evidence.state_gaps,
             state_to_record: evidence.state_to_record,
+            is_searching: evidence.is_searching,
             hint,
         }
     }

@@ -22,6 +22,8 @@ pub struct Guess {
     /// Whether evidence from the run points to the rule, and not only the purpose of the test.
     pub(crate) has_evidence: bool,
     strength: Strength,
+    /// The source of `reason`.
+    source: Source,
     source_count: u32,
 }
 
@@ -31,13 +33,18 @@ impl Guess {
         self.source_count + u32::from(self.is_strong())
     }
 
+    /// Whether the trail points to it, or two sources agree.
+    pub(crate) fn is_supported(&self) -> bool {
+        self.source == Source::Trail || self.clarity() > 1
+    }
+
     pub(crate) fn is_strong(&self) -> bool {
         self.strength == Strength::Strong
     }
 }
 
 /// The origin of a reason. A guess shows the reason from the first of these, which is the most specific.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 enum Source {
     Trail,
     Symptom,
@@ -54,17 +61,6 @@ impl Reasons {
 
     pub(crate) fn add_fact(&mut self, rule: RuleId, reason: &str) {
         self.add(Source::Symptom, rule, Strength::Sign, reason.to_owned());
-    }
-
-    /// Adds a strong reason for `rule`, which explains both the failure and the earlier violation
-    /// that caused it.
-    pub(crate) fn add_origin(&mut self, rule: RuleId) {
-        self.add(
-            Source::Symptom,
-            rule,
-            Strength::Strong,
-            "the earlier facts point to it".to_owned(),
-        );
     }
 
     /// Adds the reasons that `violation` gives. `place` names the part of the report that shows it,
@@ -117,7 +113,9 @@ impl Reasons {
                 guesses.extend(self.guess(*rule));
             }
         }
-        guesses.sort_by_key(|guess| Reverse((guess.strength, guess.source_count)));
+        guesses.sort_by_key(|guess| {
+            (Reverse((guess.strength, guess.source_count)), guess.source != Source::Trail)
+        });
         // Next to a strong reason, a single weak one would only distract.
         if guesses.first().is_some_and(|first| first.strength == Strength::Strong) {
             guesses.retain(|guess| guess.clarity() > 1);
@@ -127,7 +125,7 @@ impl Reasons {
 
     fn guess(&self, rule: RuleId) -> Option<Guess> {
         let own = self.0.iter().filter(|(_, clue)| clue.rule == rule);
-        let (_, best) =
+        let (source, best) =
             own.clone().min_by_key(|(source, clue)| (*source, Reverse(clue.strength)))?;
         let strength = own.clone().map(|(_, clue)| clue.strength).max()?;
         let sources: BTreeSet<Source> = own.map(|(source, _)| *source).collect();
@@ -136,6 +134,7 @@ impl Reasons {
             reason: best.reason.clone(),
             has_evidence: sources.iter().any(|it| *it != Source::Test),
             strength,
+            source: *source,
             source_count: sources.len() as u32,
         })
     }
@@ -168,9 +167,9 @@ mod tests {
 
     #[test]
     fn two_reasons_from_one_source_count_once() {
-        let clue = (Source::Trail, E7, Strength::Sign);
-        let symptom = (Source::Symptom, E5, Strength::Sign);
-        assert_eq!(order(&[clue, clue, symptom]), [E5, E7]);
-        assert_eq!(order(&[clue, (Source::Test, E7, Strength::Sign), symptom]), [E7, E5]);
+        let symptom = (Source::Symptom, E7, Strength::Sign);
+        let clue = (Source::Trail, L5, Strength::Sign);
+        assert_eq!(order(&[symptom, symptom, clue]), [L5, E7]);
+        assert_eq!(order(&[symptom, (Source::Test, E7, Strength::Sign), clue]), [E7, L5]);
     }
 }

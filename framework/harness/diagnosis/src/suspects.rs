@@ -4,7 +4,7 @@ use lab_cluster::Findings;
 use lab_rules::{Breach, Violation};
 use labrt_host::{RunError, RunErrorKind};
 
-use crate::evidence::{Explanation, Strength};
+use crate::evidence::{Clue, Explanation, Strength};
 use crate::locks::{rule_of_held_lock, rules_of_deadlock};
 use crate::reasons::{Guess, Reasons};
 use crate::rule_id::RuleId::{self, *};
@@ -66,12 +66,7 @@ impl Suspects {
     fn from_runtime(failure: &RunError) -> Self {
         let (proven, guess) = match failure.kind {
             RunErrorKind::Panic => (rule_of_assertion(&failure.message), None),
-            RunErrorKind::WaitUnderLock => {
-                // A thread that handles a request has the name of its method.
-                let method = failure.thread.as_deref().unwrap_or_default().to_lowercase();
-                let guess = (N8, "the waiting thread handles a snapshot");
-                (Some(L4), method.contains("snapshot").then_some(guess))
-            }
+            RunErrorKind::WaitUnderLock => (Some(L4), None),
             RunErrorKind::DeadlockCycle => {
                 let rules = rules_of_deadlock(failure);
                 let reason =
@@ -140,7 +135,7 @@ impl Suspects {
                 "the facts above fit it, and the trail is evidence against {}",
                 usual.as_str()
             );
-            self.reasons.add_fact(next, &reason);
+            self.reasons.add_clue(Clue { rule: next, strength: Strength::Sign, reason });
         }
         for clue in evidence.clues.drain(..) {
             if clue.strength == Strength::Strong && !self.rules.contains(&clue.rule) {

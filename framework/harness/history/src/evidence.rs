@@ -214,6 +214,6 @@ fn quoted(value: &str, around: usize) -> String {
     let part: String = value[from..].chars().take(VALUE_CHARS_MAX).collect();
     let left = value.len() - from - part.len();
     let before = if from > 0 { format!("({from} bytes) ..") } else { String::new() };
-    let after = if left > 0 { format!(".. ({left} bytes)") } else { String::new() };
+    let after = if left > 0 { format!(" and {left} more bytes") } else { String::new() };
     format!("{before}{part:?}{after}")
 }

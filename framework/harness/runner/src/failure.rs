@@ -7,6 +7,7 @@ use lab_record::{ClockKind, LastFailures, MissedLimit, Overload};
 use lab_report::places::is_submission_file;
 use lab_report::{EarlierViolation, Fact, FactKind, RuleText, Step, Verdict};
 use lab_rules::{Breach, Severity, Violation, VoterHistory, rule, seconds};
+use lab_trace::Trace;
 use labrt_host::{RunError, RunErrorKind, RuntimeWarning};
 
 use crate::notes;
@@ -62,12 +63,13 @@ pub(crate) struct Report<'a> {
     pub(crate) runtime_warnings: &'a [RuntimeWarning],
     pub(crate) findings: &'a Findings,
     pub(crate) overload: Option<Overload>,
+    pub(crate) trace: Option<&'a Trace>,
 }
 
 impl Report<'_> {
     pub(crate) fn failure(&self) -> lab_report::Failure {
         let Self { test, failure, findings, .. } = self;
-        let mut facts = facts(failure, findings);
+        let mut facts = facts(failure, findings, self.trace);
         facts.extend(findings.setup.description.iter().map(|it| Fact::new(FactKind::Setting, it)));
         facts.extend(
             findings.dimensions.describe().iter().map(|it| Fact::new(FactKind::Setting, it)),
@@ -265,9 +267,12 @@ fn excuse_of(overload: Overload) -> String {
     }
 }
 
-fn facts(failure: &RunError, findings: &Findings) -> Vec<Fact> {
+fn facts(failure: &RunError, findings: &Findings, trace: Option<&Trace>) -> Vec<Fact> {
+    let trace = trace.filter(|trace| trace.is_whole());
+    let found = trace.map(Trace::failure_event);
     if let (RunErrorKind::Host, Some(violation)) = (failure.kind, &findings.violation) {
-        return violation.facts();
+        let group = violation.group.as_ref().map(|members| members.group);
+        return violation.facts_with_events(found, |moment| trace?.event_of(moment, group));
     }
     let mut facts = Vec::new();
     if failure.kind != RunErrorKind::Host {
@@ -278,6 +283,7 @@ fn facts(failure: &RunError, findings: &Findings) -> Vec<Fact> {
         let mut servers = findings.groups.iter().flat_map(|members| &members.names);
         facts.push(Fact {
             server: servers.position(|name| Some(name) == failure.machine.as_ref()),
+            event: found,
             at_us: Some(micros(failure.at)),
             source: place_of_panic(failure).and_then(|it| cited(FactKind::Seen, &it).source),
             ..Fact::new(FactKind::Seen, text)

@@ -38,6 +38,8 @@ pub struct TestRun {
     /// The critical sections whose state a replay should record, if the budget was too small for
     /// all of them.
     pub(crate) state_to_record: Option<Selection>,
+    /// Whether the diagnosis needs that replay to find where a value went wrong.
+    pub(crate) is_searching: bool,
     /// The picture that the replay for the trail has drawn, if the settings keep it.
     pub(crate) drawn: Option<Picture>,
 }

@@ -155,6 +155,7 @@ impl Runner<'_> {
             findings,
             trial,
             state_to_record: None,
+            is_searching: false,
             drawn: None,
         };
         let Err(error) = &outcome.result else { return run };
@@ -179,9 +180,11 @@ impl Runner<'_> {
             runtime_warnings: &outcome.warnings,
             findings: &run.findings,
             overload,
+            trace,
         };
         let failure = Box::new(report.failure());
         run.state_to_record = report.diagnosis.state_to_record;
+        run.is_searching = report.diagnosis.is_searching;
         run.result = if !failure.outcome.counts() {
             RunResult::Undecided(failure)
         } else if error.kind == RunErrorKind::Panic && error.machine.is_some() {

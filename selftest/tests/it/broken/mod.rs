@@ -89,11 +89,10 @@ impl Behaviour for SleepsUnderALockOfItsOwn {
     }
 }
 
-/// A thread sleeps under the lock that `start` needs (L4). It may be the one that handles a snapshot
-/// (N8).
-pub(crate) struct SleepsUnderTheMainLock<const HANDLES_SNAPSHOT: bool>(Arc<Mutex<()>>);
+/// A thread sleeps under the lock that `start` needs (L4).
+pub(crate) struct SleepsUnderTheMainLock(Arc<Mutex<()>>);
 
-impl<const HANDLES_SNAPSHOT: bool> Behaviour for SleepsUnderTheMainLock<HANDLES_SNAPSHOT> {
+impl Behaviour for SleepsUnderTheMainLock {
     fn make(_: Vec<ClientEnd>, _: usize, _: Arc<Persister>, _: Sender<ApplyMsg>) -> Self {
         let lock = Arc::new(Mutex::new(()));
         let main = Arc::clone(&lock);
@@ -101,8 +100,7 @@ impl<const HANDLES_SNAPSHOT: bool> Behaviour for SleepsUnderTheMainLock<HANDLES_
             let _held = main.lock();
             thread::sleep(Duration::from_millis(100));
         };
-        let name = if HANDLES_SNAPSHOT { "install_snapshot" } else { "ticker" };
-        Builder::new().name(name.to_owned()).spawn(sleeps).expect("a run gives threads");
+        Builder::new().name("ticker".to_owned()).spawn(sleeps).expect("a run gives threads");
         Self(lock)
     }
 

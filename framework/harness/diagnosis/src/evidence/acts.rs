@@ -1,12 +1,10 @@
 //! The trail of a wrong step or a panic: the event that made its thread run, and the step that last
 //! wrote the state on which it depends.
 
-use std::collections::BTreeSet;
 use std::time::Duration;
 
 use lab_messages::{GroupIndex, Party, Rpc};
-use lab_report::evidence::micros;
-use lab_rules::{Act, Breach, Violation, seconds};
+use lab_rules::{Act, Breach, Violation};
 use lab_trace::{ActionKind, Call, ServerAction, Thread, Trigger, line_of};
 use labapi::SaveChange;
 
@@ -38,10 +36,13 @@ impl<'a> FailedRun<'a> {
             self.add_trigger(server, earlier);
         }
         let last = self.relevant_write(server, action, trigger, violation.breach);
-        self.choose_restart_hint(last);
+        if last.is_lost() && last.write.is_some_and(|it| it.is_of_snapshot()) {
+            self.clue(&[N2], Strength::Strong, "the server crashed before it saved that snapshot");
+        }
         // The saves before the restart have kept the snapshot, so `make` has not read it.
         if let Some(restart) = last.restart
-            && action.is_some_and(|it| self.trace.has_erased_snapshot(micros(it.at)))
+            && action.is_some_and(|it| it.kind == ActionKind::Saves(SaveChange::Snapshot))
+            && self.trace.snapshots.is_erased(server, self.at)
         {
             self.blame_restart(server, restart.at);
             self.timeline.settle();
@@ -57,6 +58,11 @@ impl<'a> FailedRun<'a> {
             self.add_call_of_test(server, *at);
         }
         self.add_step(server, trigger, action);
+        // The applier only carries out what the handler of a message has committed.
+        let is_of_message = matches!(trigger, Some(Trigger::Request(_) | Trigger::Reply(_)));
+        if is_applier && is_of_message && !C3.is_among(violation.breach.rules) {
+            self.timeline.acquit(action.and_then(|it| line_of(it.context?.place)).as_deref());
+        }
         if let Some(write) = suspect {
             self.add_step(server, write.trigger, Some(write.action));
         }
@@ -65,22 +71,12 @@ impl<'a> FailedRun<'a> {
         {
             self.evidence.obeyed.push(A2);
         }
-        if let Some(action) = action {
-            self.rule_out_old_snapshot(trigger, action);
-        }
-        match (violation.breach, term, act) {
-            (Breach::TWO_LEADERS, Some(term), _) => self.explain_second_leader(server, term),
-            (Breach::COMMITTED_MISSING, Some(term), Act::Sent { .. }) => {
-                self.explain_missing_entry(server, term)
-            }
-            (Breach::VOTE_FORGOTTEN, ..) => {
-                if let Some(at) = self.last_restart(server) {
-                    let reason = format!("{} restarted at {}", self.name(server), seconds(at));
-                    self.clue(&[P1], Strength::Sign, &reason);
-                }
-            }
-            (Breach::DIFFERENT_COMMANDS, ..) => self.add_first_delivery(action),
-            _ => self.add_delivery_clues(server, violation),
+        self.add_delivery_clues(server, violation);
+        if violation.breach == Breach::TWO_LEADERS
+            && let (Some(group), Some(term)) = (server.group(), term)
+            && !self.has_fixed_voters(group)
+        {
+            self.explain_won_election(server, term);
         }
         let saved = last.write.and_then(|it| it.trigger);
         let triggers = earlier.into_iter().chain(saved).chain(trigger);
@@ -119,7 +115,9 @@ impl<'a> FailedRun<'a> {
         let Some(action) = action else { return };
         self.add_action(action);
         let Some(trigger) = trigger else { return };
-        self.add_trigger_clues(trigger, action);
+        if let Trigger::Request(call) = trigger {
+            self.add_request_clues(&self.trace.calls[call], action);
+        }
         // A save of that handler shows which of its helpers has changed the state.
         let saves =
             self.actions(server).filter(|it| it.kind == ActionKind::Saves(SaveChange::RaftState));
@@ -136,39 +134,6 @@ impl<'a> FailedRun<'a> {
             Trigger::Test(thread) => self.trace.line_of_thread(thread),
             Trigger::Timer(..) => None,
         });
-    }
-
-    /// Adds the step in which the same index was first applied. If two servers apply different
-    /// commands, either one can be wrong, unless the first had the acknowledgements of a majority.
-    fn add_first_delivery(&mut self, second: Option<&ServerAction>) {
-        let Some(second) = second else { return };
-        let is_same =
-            |it: &&ServerAction| it.kind == second.kind && it.by.group() == second.by.group();
-        let Some(first) = self.trace.actions.iter().find(is_same) else { return };
-        if self.has_majority(first) {
-            // Without its context, the action has no line, so the report quotes the second step.
-            self.add_action(&ServerAction { context: None, ..*first });
-        } else {
-            self.add_step(first.by, self.trigger(first.by, Some(first)), Some(first));
-        }
-    }
-
-    /// Whether a leader applies an entry of its own term that a majority has acknowledged in that
-    /// term.
-    fn has_majority(&self, delivery: &ServerAction) -> bool {
-        let ActionKind::Delivers(index) = delivery.kind else { return false };
-        let Some(group) = delivery.by.group() else { return false };
-        let term = self.term_before(delivery.by, delivery.at);
-        let acknowledges = |call: &&Call| {
-            (call.from, call.rpc.term()) == (delivery.by, Some(term))
-                && Some(index) <= call.rpc.last()
-                && call.delivered.is_some_and(|at| at <= delivery.at)
-                && call.is_accepted()
-        };
-        let followers: BTreeSet<_> = self.calls().filter(acknowledges).map(|it| it.to).collect();
-        self.trace.entries.contains_key(&(group, index, term))
-            && self.has_fixed_voters(group)
-            && self.quorum(group).is_reached_by(followers.len() + 1)
     }
 
     /// Adds the test's last call to `server` up to `until`. A server claims to lead through
@@ -348,21 +313,13 @@ impl<'a> FailedRun<'a> {
         last
     }
 
-    /// Chooses a hint about persistence, depending on what the server had saved before its crash.
-    fn choose_restart_hint(&mut self, last: LastWrite<'_>) {
-        let (Some(write), Some(_)) = (last.write, last.restart) else { return };
-        self.evidence.has_lost_write = last.is_lost();
-        let (rule, hint) = match (last.is_lost(), write.is_of_snapshot()) {
-            (true, true) => {
-                (N2, "save the leader's snapshot itself, together with the compacted log")
-            }
-            (true, false) => (P1, "save each change before a request or a reply shows it"),
-            (false, _) => (
-                P1,
-                "check that the save in the trail comes after the change, and that a restart reads all of it back",
-            ),
-        };
-        self.advise(rule, hint);
+    /// Whether the last request that `server` accepted or sent reaches as far as any earlier one.
+    /// If so, the server had nothing to truncate.
+    fn has_only_appended(&self, server: Party) -> bool {
+        let held =
+            self.calls().filter(|it| it.from == server || it.to == server && it.is_accepted());
+        let mut ends = held.filter_map(|call| call.rpc.last());
+        ends.clone().max() == ends.next_back()
     }
 
     fn add_write_and_restart(&mut self, last: LastWrite<'_>) {

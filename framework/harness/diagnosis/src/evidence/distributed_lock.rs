@@ -21,9 +21,8 @@ impl FailedRun<'_> {
     pub(super) fn follow_lock(&mut self, violation: &Violation) {
         let call = self.wrong_answer(violation).or_else(|| self.waiting_operation(violation));
         let Some(client) = call.map(|call| call.client) else { return self.explain_stuck_call() };
-        if !self.add_store_operations(client) {
-            self.add_waits(Party::Client(client));
-        }
+        self.add_store_operations(client);
+        self.add_waits(Party::Client(client));
     }
 
     /// Adds the last gets and puts of `client`'s lock to the trail. Returns `false` unless the
@@ -49,12 +48,15 @@ impl FailedRun<'_> {
     }
 
     fn add_store_operation(&mut self, operation: &Operation) {
-        let Operation { client, request, returned: Some(at), answer, .. } = operation else {
+        let Operation { client, request, end: Some(end), answer, .. } = operation else {
             return;
         };
         let line = self.calls_of(operation).first().and_then(|call| self.sending_line(call));
-        let text = format!("at {}, client {client} got {answer} for {request}", seconds(*at));
-        self.add_sentence(Party::Client(*client), *at, text, line);
+        let text = format!(
+            "at {}, client {client} got {answer} for {request}",
+            seconds(self.trace.time_of(*end))
+        );
+        self.add_event(Party::Client(*client), *end, text, line);
     }
 }
 

@@ -4,20 +4,26 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
+use lab_messages::Party;
 use lab_report::places::are_of_one_crate;
-use lab_report::{Beginning, Fact, FieldChange, Link};
+use lab_report::{Beginning, Fact, FieldChange, Link, SectionId};
 use lab_trace::{ActionKind, Context, Section, ServerAction, Trigger, line_of};
 use labrt_host::Place;
 
-use super::failed_run::{FailedRun, Line};
+use super::failed_run::FailedRun;
 use super::paper_state::is_of_paper;
-use super::shown_changes::{field_of, with_changes};
+use super::shown_changes::{field_of, is_jump, with_changes};
+use super::steps::Line;
 
 /// The most sections for one step. A thread in a loop keeps its trigger for many sections, but only
 /// the first ones are its reaction to it.
 const SECTIONS_MAX: usize = 4;
 
 impl<'a> FailedRun<'a> {
+    pub(super) fn section(&self, id: SectionId) -> &'a Section {
+        &self.trace.states.as_ref().expect("only a recorded state has sections").sections[id]
+    }
+
     /// The critical sections up to the violation, with their indexes.
     pub(super) fn sections(
         &self,
@@ -121,49 +127,25 @@ impl<'a> FailedRun<'a> {
         (section.trigger == Some(context.trigger)).then_some(place)
     }
 
-    /// The section in which a service has first changed its state after its Raft had got this request.
-    pub(super) fn section_of_service(&self, request: usize) -> Option<usize> {
-        let raft_line = self.trace.line_of_thread(self.trace.calls[request].handler?)?;
-        let is_it = |(_, section): &(usize, &Section)| {
-            section.trigger == Some(Trigger::Request(request))
-                && section.has_changes()
-                && !self.is_in_crate_of(section, Some(&raft_line))
-        };
-        Some(self.sections().find(is_it)?.0)
-    }
-
     pub(super) fn has_shown_state(&self) -> bool {
         self.trace.states.as_ref().is_some_and(|states| states.has_shown_state())
     }
 
     /// Whether `section` is in the crate of `line`. A service calls its Raft, but Raft's changes
     /// are not part of the service's step.
-    fn is_in_crate_of(&self, section: &Section, line: Option<&str>) -> bool {
+    pub(super) fn is_in_crate_of(&self, section: &Section, line: Option<&str>) -> bool {
         line.is_none_or(|line| are_of_one_crate(line, section.place.file()))
     }
 
-    /// Adds to `fact` the changes of those `sections` that the trail does not show yet. The field
-    /// at the path `wrong` comes first.
-    pub(super) fn with_effects(
-        &mut self,
-        mut fact: Fact,
-        sections: &[usize],
-        wrong: Option<&str>,
-    ) -> Fact {
-        let Some(states) = &self.trace.states else { return fact };
-        let mut changes = Vec::new();
-        for place in sections {
-            if self.told_sections.insert(*place) {
-                changes.extend(states.sections[*place].changes());
-            }
-        }
-        if !states.has_shown_state() {
+    /// Adds to `fact` the changes of a section. The field at the path `wrong` comes first.
+    pub(super) fn with_effects(&self, mut fact: Fact, id: SectionId, wrong: Option<&str>) -> Fact {
+        let mut changes = self.section(id).changes();
+        if !self.has_shown_state() {
             // The only known line is that of the save, which did not change the field.
             changes.iter_mut().for_each(|change| change.source = None);
         }
-        if !changes.is_empty() {
-            fact.beginning = self.beginning_of(&states.sections[sections[0]]);
-        }
+        fact.section = Some(id);
+        fact.beginning = self.beginning_of(self.section(id));
         self.sort_changes(&mut changes);
         if fact.link == Link::Direct {
             changes.sort_by_key(|change| change.source.is_none() || change.source != fact.source);
@@ -208,6 +190,53 @@ impl<'a> FailedRun<'a> {
         let thread = self.receiver_of(trigger)?;
         let mut sections = self.sections().map(|(_, section)| section);
         Some(sections.find(|it| it.thread == thread && it.trigger == Some(trigger))?.began)
+    }
+
+    /// Adds the last step between two others of one server, if a field that both show has another value
+    /// at the second than the first has left.
+    pub(super) fn add_steps_between(&mut self) {
+        let changes = self.timeline.steps().filter_map(|step| Some((step.section?, &step.changes)));
+        let mut shown: Vec<_> =
+            changes.flat_map(|(id, all)| all.iter().map(move |it| (id, it.clone()))).collect();
+        shown.sort_by_key(|(id, it)| (self.section(*id).state, it.name.clone(), *id));
+        for pair in shown.windows(2) {
+            let [(first, earlier), (second, later)] = pair else { continue };
+            let state = self.section(*first).state;
+            let is_same_field =
+                (state, &earlier.name) == (self.section(*second).state, &later.name);
+            if !is_same_field || !is_jump(&earlier.after, &later.before) {
+                continue;
+            }
+            let changes_it = |id: &SectionId| {
+                let section = self.section(*id);
+                section.state == state && section.changes().iter().any(|it| it.name == later.name)
+            };
+            if let Some(id) = (first + 1..*second).rfind(changes_it)
+                && let Some(server) = self.server_of(id)
+                && let Some(trigger) = self.section(id).trigger
+            {
+                let focus = self.timeline.focus();
+                let line = self.line_of_change(id, |change| change.name == later.name);
+                self.add_trigger_at(server, trigger, Some(line));
+                self.timeline.focus_on(focus);
+            }
+        }
+    }
+
+    pub(super) fn server_of(&self, id: SectionId) -> Option<Party> {
+        self.trace.party_on(self.trace.states.as_ref()?.states[self.section(id).state].machine)
+    }
+
+    /// The step of a section, at the line of its first change that `is_it`, or else at its first write.
+    pub(super) fn line_of_change(
+        &self,
+        id: SectionId,
+        is_it: impl Fn(&FieldChange) -> bool,
+    ) -> Line {
+        let change = self.section(id).changes().into_iter().find(is_it);
+        let source = change.as_ref().and_then(|it| it.source.clone());
+        let line = source.or_else(|| line_of(self.section(id).place)).into();
+        self.line_in(Some(id), Line { path: change.map(|it| it.name), ..line })
     }
 
     /// Sorts changes by relevance: the paper's fields first, and then those that change least

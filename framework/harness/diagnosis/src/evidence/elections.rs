@@ -2,9 +2,9 @@
 
 use std::time::Duration;
 
-use lab_messages::{GroupIndex, Party};
+use lab_messages::{GroupIndex, Party, Rpc};
 use lab_rules::{counted, seconds};
-use lab_trace::{ActionKind, Call, ServerAction, Trigger};
+use lab_trace::{ActionKind, Call, Section, ServerAction, Trigger, line_of};
 
 use super::failed_run::{FailedRun, Strength};
 use super::text::span;
@@ -22,6 +22,19 @@ impl<'a> FailedRun<'a> {
         self.calls().filter(move |call| call.rpc.is_vote() && call.from.group() == Some(group))
     }
 
+    /// The granted votes of this term that have reached `candidate`, one for each voter.
+    pub(super) fn votes_for(&self, candidate: Party, term: u64) -> Vec<&'a Call> {
+        let is_vote = |call: &&Call| {
+            (call.from, call.rpc) == (candidate, Rpc::Vote { term })
+                && call.is_accepted()
+                && call.delivered.is_some_and(|at| at <= self.at)
+        };
+        let mut votes: Vec<&Call> = self.calls().filter(is_vote).collect();
+        votes.sort_by_key(|vote| vote.to);
+        votes.dedup_by_key(|vote| vote.to);
+        votes
+    }
+
     /// Follows the last election to the step that did not happen. `silent` is a server that should
     /// have started an election.
     pub(super) fn follow_election(&mut self, group: GroupIndex, silent: Option<Party>) {
@@ -34,9 +47,7 @@ impl<'a> FailedRun<'a> {
         }
         let mut servers = self.servers(group);
         servers.retain(|server| matters(*server));
-        if silent.is_none()
-            && (self.explain_endless_transfer(group) || self.follow_pre_votes(group))
-        {
+        if silent.is_none() && self.follow_pre_votes(group) {
             return;
         }
         let last_request =
@@ -56,33 +67,21 @@ impl<'a> FailedRun<'a> {
         let is_of_it =
             |call: &&Call| call.from == last.from && call.rpc == last.rpc && !call.is_copy();
         let requests: Vec<&Call> = self.candidacies(group).filter(is_of_it).collect();
-        let is_granted = |call: &&&Call| call.is_accepted() && call.delivered.is_some();
-        let mut voters: Vec<Party> = requests.iter().filter(is_granted).map(|it| it.to).collect();
-        voters.sort();
-        voters.dedup();
+        let votes = self.votes_for(last.from, term);
         let text = format!(
             "{name} sent {} for term {term}, and got {}",
             counted(requests.len(), "request", "requests"),
-            counted(voters.len(), "vote", "votes")
+            counted(votes.len(), "vote", "votes")
         );
-        self.add_timeless_sentence(last.from, text.clone(), None);
-        if self.quorum(group).is_reached_by(voters.len() + 1) {
-            let Some(vote) = requests.iter().filter(is_granted).max_by_key(|it| it.delivered)
-            else {
-                return;
-            };
-            let reason = format!("{text}: with its own, these are a majority");
-
+        self.add_timeless_sentence(last.from, text, None);
+        if self.quorum(group).is_reached_by(votes.len() + 1) {
+            let Some(vote) = votes.iter().max_by_key(|it| it.delivered) else { return };
             let text =
                 format!("{name} got the last of them, and has sent no AppendEntries in that term");
             let has_led = |it: &Call| {
                 it.from == last.from && it.rpc.last().is_some() && it.rpc.term() == Some(term)
             };
             if !self.calls().any(has_led) {
-                // A rival may have ended its term before the last vote came.
-                if self.term_before(last.from, vote.delivered.unwrap_or_default()) == term {
-                    self.clue(&[E7], Strength::Strong, &reason);
-                }
                 self.add_timeless_sentence(last.from, text, self.resuming_line(vote));
             }
         } else if let Some(refusal) =
@@ -108,6 +107,12 @@ impl<'a> FailedRun<'a> {
         // Once it has accepted a command, its election is not the problem.
         let has_led =
             self.actions(server).any(|action| matches!(action.kind, ActionKind::Accepts(_)));
+        let commits = |(_, section): (_, &Section)| {
+            section.changes().iter().any(|it| it.name.to_lowercase().contains("commit"))
+        };
+        if self.sections().any(commits) {
+            return self.add_waits(server);
+        }
         let rule = if has_led { C2 } else { E7 };
         self.clue(
             &[rule],
@@ -156,6 +161,11 @@ impl<'a> FailedRun<'a> {
             self.clue(&[E2], Strength::Sign, &reason);
         }
         self.add_waits(server);
+        // All servers run the same code, so any election shows where the timer waits.
+        let mut triggers = self.calls().filter(|it| it.rpc.is_vote()).filter_map(|it| it.sender);
+        if let Some(Trigger::Timer(place, _)) = triggers.next_back().map(|it| it.trigger) {
+            self.timeline.focus_on(line_of(place));
+        }
     }
 
     /// Explains why a server started an election although it had a leader.
@@ -179,7 +189,7 @@ impl<'a> FailedRun<'a> {
         self.add_trigger(server, Trigger::Request(place));
         let text =
             format!("{} later, at {}, {name} asked for votes", span(silence), seconds(stood.sent));
-        self.add_sentence(server, stood.sent, text, self.sending_line(stood));
+        self.add_event(server, stood.events.sent, text, self.sending_line(stood));
         let reason = format!(
             "{name} asked for votes {} after a request that must restart its timer",
             span(silence)
@@ -202,11 +212,6 @@ impl<'a> FailedRun<'a> {
             );
         } else if heard.from.group().is_some() && !heard.rpc.is_vote() {
             self.explain_pause(heard, stood.sent);
-        } else if self.calls().all(|call| call.rpc.last().is_none()) {
-            let text = "no message of this run has the fields of AppendEntries".to_owned();
-            self.clue(&[E9], Strength::Strong, &text);
-            self.add_timeless_sentence(Party::Test, text, None);
-            self.add_waits(heard.from);
         }
     }
 
@@ -237,7 +242,7 @@ impl<'a> FailedRun<'a> {
                     self.name(stuck.to),
                     seconds(stuck.sent)
                 );
-                self.add_sentence(heard.from, stuck.sent, text, self.sending_line(stuck));
+                self.add_event(heard.from, stuck.events.sent, text, self.sending_line(stuck));
             }
             None => {
                 if heard.delivered.is_some() {

@@ -1,20 +1,18 @@
 //! `FailedRun` holds a failed run and the trail that is being built. This file chooses the kind of
 //! trail to follow, and has the helpers that all kinds share.
-//!
-//! Methods named `tell_*` add sentences to the trail.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 use std::time::Duration;
 
 use lab_cluster::Findings;
 use lab_messages::{GroupIndex, Party, ServerId};
-use lab_report::evidence::{Standing, micros};
+use lab_report::Fact;
+use lab_report::evidence::Standing;
 use lab_report::places::is_submission_file;
-use lab_report::{Fact, FactKind, Link};
 use lab_rules::{Act, Quorum, Severity, Trail, Violation};
-use lab_trace::{ActionKind, Call, Selection, ServerAction, Trace};
+use lab_trace::{ActionKind, Call, Search, Selection, ServerAction, Trace};
 use labrt_host::watch::ThreadReport;
-use labrt_host::{Place, RunError, RunErrorKind, RuntimeWarning};
+use labrt_host::{RunError, RunErrorKind, RuntimeWarning};
 
 use super::timeline::Timeline;
 use crate::hints::Advice;
@@ -37,6 +35,8 @@ pub(crate) struct Explanation {
     pub(crate) rule_of_write: Option<RuleId>,
     pub(crate) state_gaps: Vec<String>,
     pub(crate) state_to_record: Option<Selection>,
+    /// Whether the trail needs that state to find where a value went wrong.
+    pub(crate) is_searching: bool,
     pub(crate) clues: Vec<Clue>,
     /// The rules that the trail shows to be obeyed. Their hints would ask for what the code already
     /// does.
@@ -44,9 +44,6 @@ pub(crate) struct Explanation {
     /// Whether the trail ends at a running thread that does the wrong thing. Idle threads then
     /// explain nothing.
     pub(super) has_wrong_step: bool,
-    /// Whether the wrong state comes from a write that a crash has undone.
-    pub(crate) has_lost_write: bool,
-
     /// The hint if the trail ends at a line that explains the failure without any rule.
     pub(crate) blame: Option<Advice>,
     /// A rule, and a hint for it that fits this trail better than its usual one.
@@ -69,31 +66,6 @@ pub(crate) enum Strength {
     Strong,
 }
 
-/// The source line for a sentence of the trail, if one is known, and the effects of its step.
-#[derive(Default)]
-pub(super) struct Line {
-    pub(super) source: Option<String>,
-    pub(super) link: Link,
-    /// The indexes of the critical sections whose effects belong to the sentence.
-    pub(super) sections: Vec<usize>,
-    /// The lines that have run in its step, if the runtime knows them.
-    pub(super) ran: BTreeSet<Place>,
-    /// The field to which this line has written a wrong value.
-    pub(super) path: Option<String>,
-}
-
-impl Line {
-    pub(super) fn passed(source: Option<String>) -> Self {
-        Self { source, link: Link::Passed, ..Self::default() }
-    }
-}
-
-impl From<Option<String>> for Line {
-    fn from(source: Option<String>) -> Self {
-        Self { source, link: Link::Direct, ..Self::default() }
-    }
-}
-
 pub(super) struct FailedRun<'a> {
     pub(super) trace: &'a Trace,
     pub(super) findings: &'a Findings,
@@ -105,6 +77,7 @@ pub(super) struct FailedRun<'a> {
     pub(super) timeline: Timeline,
     /// The indexes of the critical sections whose effects the trail already shows.
     pub(super) told_sections: BTreeSet<usize>,
+    pub(super) search: Search,
     pub(super) evidence: Explanation,
 }
 
@@ -128,6 +101,7 @@ impl Explanation {
             at,
             timeline: Timeline::default(),
             told_sections: BTreeSet::new(),
+            search: Search::default(),
             evidence: Self::default(),
         };
         run.add_broken_invariant(violation, &harm);
@@ -138,7 +112,9 @@ impl Explanation {
             None if failure.kind == RunErrorKind::DeadlockCycle => run.focus_on_holder(),
             None => {}
         }
+        run.add_steps_between();
         run.record_state_gaps(&harm);
+        run.suggest_names(violation);
         let (trail, focus) = run.timeline.finish();
         Some(Self { trail, focus, ..run.evidence })
     }
@@ -204,58 +180,6 @@ impl<'a> FailedRun<'a> {
         } else if !violation.breach.is_safety() {
             self.explain_stuck_call();
         }
-    }
-
-    /// Adds a sentence about an event of `party` to the trail.
-    pub(super) fn add_sentence(
-        &mut self,
-        party: Party,
-        at: Duration,
-        text: String,
-        line: impl Into<Line>,
-    ) {
-        let fact = Fact { at_us: Some(micros(at)), ..self.fact(party, text, line.into()) };
-        self.timeline.add(Some(at), fact);
-    }
-
-    /// Adds a sentence that has no time of its own, right after the one that was added last.
-    pub(super) fn add_timeless_sentence(
-        &mut self,
-        party: Party,
-        text: String,
-        line: impl Into<Line>,
-    ) {
-        let fact = self.fact(party, text, line.into());
-        self.timeline.add(None, fact);
-    }
-
-    /// Adds a sentence about the final state of the run, at the end of the trail.
-    pub(super) fn add_final_sentence(&mut self, party: Party, text: String, line: impl Into<Line>) {
-        let fact = self.fact(party, text, line.into());
-        self.timeline.add(Some(Duration::MAX), fact);
-    }
-
-    /// Adds a sentence about the final state of the run, at the beginning of the trail.
-    pub(super) fn add_first_sentence(&mut self, party: Party, text: String, line: impl Into<Line>) {
-        let fact = self.fact(party, text, line.into());
-        self.timeline.add(Some(Duration::ZERO), fact);
-    }
-
-    pub(super) fn fact(&mut self, party: Party, text: String, line: Line) -> Fact {
-        let Line { source, link, sections, ran, path } = line;
-        let mut lines_run = BTreeMap::<String, Vec<usize>>::new();
-        for place in ran {
-            lines_run.entry(place.file().to_owned()).or_default().push(place.line() as usize);
-        }
-        let fact = Fact {
-            server: self.lane(party),
-            client: party.client(),
-            source,
-            link,
-            lines_run,
-            ..Fact::new(FactKind::Seen, text)
-        };
-        self.with_effects(fact, &sections, path.as_deref())
     }
 
     pub(super) fn clue(&mut self, rules: &[RuleId], strength: Strength, reason: &str) {

@@ -3,11 +3,11 @@
 //! The runner repeats a failed run, and `lab-trace` records what happens. `FailedRun` then follows
 //! the kind of trail that the violation declares:
 //!
-//! * a wrong step: `acts`, `last_write`, `signs`, `split_save` and `votes`
+//! * a wrong step: `acts`, `last_write`, `signs` and `split_save`
 //! * work that has stopped: `elections`, `replication`, `operations` and `moves`
 //! * too many messages: `traffic`
-//! * a wrong value: `writes` and `reads`
-//! * a wrong configuration: `changes`
+//! * a wrong value: `writes`, `values`, `service_states` and `reads`
+//! * a wrong configuration: `configs`
 //! * the lock of lab 1: `distributed_lock`
 //! * the subjects of lab 5: `pre_votes`, `transfers`, `read_index`, `wrong_voters` and `stuck_voters`
 //! * any of these: `threads` and `stuck_calls`
@@ -24,7 +24,7 @@
 //! the trail instead. Give a new kind of trail its own type, which reads the trace.
 
 mod acts;
-mod changes;
+mod configs;
 mod distributed_lock;
 mod effects;
 mod elections;
@@ -40,10 +40,12 @@ mod reads;
 mod replication;
 mod restarts;
 mod runtime_warnings;
+mod service_states;
 mod shown_changes;
 mod signs;
 mod split_save;
 mod state_gaps;
+mod steps;
 mod stuck_calls;
 mod stuck_voters;
 mod text;
@@ -51,7 +53,7 @@ mod threads;
 mod timeline;
 mod traffic;
 mod transfers;
-mod votes;
+mod values;
 mod writes;
 mod wrong_voters;
 

@@ -4,24 +4,25 @@
 use std::time::Duration;
 
 use lab_messages::{GroupIndex, Label, Party};
+use lab_report::EventId;
 use lab_rules::{counted, seconds};
-use lab_trace::{ActionKind, Call, Operation, Query, ServerAction, Trigger, line_of};
+use lab_trace::{Call, Fields, Operation, Query, line_of};
 use labapi::{Config, GroupId, NO_GROUP, shard_of};
 
 use super::failed_run::{FailedRun, Strength};
-use super::text::{AT_ONCE, LATE};
 use crate::rule_id::RuleId::*;
 
 /// Calls between two groups count as ongoing if the last one is at most this old.
 const RECENTLY: Duration = Duration::from_secs(2);
 
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) struct Move {
-    pub(super) at: Duration,
-    pub(super) number: u64,
-    pub(super) shard: usize,
-    pub(super) from: GroupIndex,
-    pub(super) to: GroupIndex,
+struct Move {
+    at: Duration,
+    event: EventId,
+    number: u64,
+    shard: usize,
+    from: GroupIndex,
+    to: GroupIndex,
 }
 
 impl<'a> FailedRun<'a> {
@@ -36,16 +37,17 @@ impl<'a> FailedRun<'a> {
     }
 
     /// All moves between two groups, in order.
-    pub(super) fn moves(&self) -> Vec<Move> {
+    fn moves(&self) -> Vec<Move> {
         let mut moves = Vec::new();
         let mut before = &Config::default();
-        for (at, config) in &self.trace.configs {
+        for &(event, ref config) in &self.trace.configs {
+            let at = self.trace.time_of(event);
             for (shard, (from, to)) in before.shards.iter().zip(&config.shards).enumerate() {
                 if from != to
                     && *from != NO_GROUP
                     && let (Some(from), Some(to)) = (self.group_with(*from), self.group_with(*to))
                 {
-                    moves.push(Move { at: *at, number: config.number, shard, from, to });
+                    moves.push(Move { at, event, number: config.number, shard, from, to });
                 }
             }
             before = config;
@@ -73,7 +75,7 @@ impl<'a> FailedRun<'a> {
         let Some((last, (made, latest))) = last.zip(self.trace.configs.last()) else {
             return false;
         };
-        let is_stale = last.at < *made;
+        let is_stale = last.event < *made;
         if is_stale {
             let text = format!(
                 "client {} last asked the controller at {}, and got configuration {}; the latest is {}",
@@ -82,7 +84,7 @@ impl<'a> FailedRun<'a> {
                 last.got,
                 latest.number
             );
-            self.add_sentence(client, last.at, text, None);
+            self.add_event(client, last.event, text, None);
         }
         is_stale
     }
@@ -120,7 +122,32 @@ impl<'a> FailedRun<'a> {
             Some(stuck) => self.explain_move(stuck),
             None => self.explain_idle_group(group),
         }
+        let focus = self.timeline.focus();
+        self.add_adoption(group);
+        self.timeline.focus_on(focus);
         true
+    }
+
+    /// Adds the step in which the newest configuration entered the state of the group's leader. A state
+    /// has a configuration if it has its list of owners.
+    fn add_adoption(&mut self, group: GroupIndex) -> Option<()> {
+        let (leader, _) = self.leader(group)?;
+        let lists: Vec<_> =
+            self.trace.configs.iter().map(|(_, it)| format!("{:?}", it.shards)).collect();
+        let sections =
+            self.service_sections(leader, |text| lists.iter().any(|it| text.contains(it)))?;
+        let newest = |fields: &Fields| {
+            lists.iter().rposition(|list| fields.iter().any(|(_, text)| text.contains(list)))
+        };
+        let turns =
+            self.search.turns(self.trace.states.as_ref()?, sections.get(&leader)?, None, newest)?;
+        let turn = turns.last()?;
+        let (id, list) = self.search.locate(turn).zip(turn.after.map(|it| &lists[it]))?;
+        let (field, _) = self.section(id).after()?.iter().find(|(_, text)| text.contains(list))?;
+        let at = self.section(id).began;
+        let text = format!("at {}, {} adopted the owners {list}", seconds(at), self.name(leader));
+        self.add_sentence(leader, at, text, self.line_of_change(id, |it| it.overlaps(field)));
+        Some(())
     }
 
     fn add_config(&mut self, group: GroupIndex) {
@@ -138,7 +165,7 @@ impl<'a> FailedRun<'a> {
             if query.got < latest { format!("; the latest is {latest}") } else { String::new() };
         let text =
             format!("{name} got configuration {} at {}{later}", query.got, seconds(query.at));
-        self.add_sentence(query.by, query.at, text, None);
+        self.add_event(query.by, query.event, text, None);
     }
 
     /// Explains a stuck group if no shard move accounts for it.
@@ -179,12 +206,11 @@ impl<'a> FailedRun<'a> {
             "configuration {number} moves shard {shard} from {from} to {to}, at {}",
             seconds(at)
         );
-        self.add_sentence(Party::Test, at, text, None);
+        self.add_event(Party::Test, step.event, text, None);
         for group in [step.from, step.to] {
             self.add_config(group);
             self.add_new_leader(group, at);
         }
-        self.add_skipped_arrival(step);
         let calls = self.calls_between(step);
         let Some(last) = calls.last() else { return self.explain_missing_calls(step) };
         let is_of_leader = |call: &&&Call| {
@@ -204,76 +230,10 @@ impl<'a> FailedRun<'a> {
         if self.at <= last.sent + RECENTLY {
             return;
         }
-        self.add_late_reply(step, last.sent);
-        self.add_early_confirmation(step, &calls);
-
         let thread = last.sender.and_then(|it| self.trace.threads.all.get(&it.thread));
         if let Some(line) = thread.and_then(|thread| line_of(thread.spawned_at)) {
             let text = "the thread that made the last call was started here".to_owned();
             self.add_timeless_sentence(last.from, text, Some(line));
-        }
-    }
-
-    /// Reports a call that the receiver put into its log, but answered without waiting for the
-    /// commit.
-    fn add_early_confirmation(&mut self, step: &Move, calls: &[&Call]) {
-        let is_early = |call: &&&Call| {
-            let is_its_save = |action: &ServerAction| {
-                matches!(action.kind, ActionKind::Saves(_))
-                    && action.context.map(|it| it.thread) == call.handler
-            };
-            call.to.group() == Some(step.to)
-                && call.delivered.is_some()
-                && call.answered() < call.arrived.map(|at| at + AT_ONCE)
-                && self.actions(call.to).any(is_its_save)
-        };
-        if let Some(call) = calls.iter().rfind(is_early) {
-            let text =
-                format!("{} saved its log for this call, and answered at once", self.name(call.to));
-            self.add_exchange(&format!("{text}:"), call);
-        }
-    }
-
-    /// Reports a late reply to a call from before this move, if the calls for the move stopped
-    /// after it.
-    fn add_late_reply(&mut self, step: &Move, last_call: Duration) {
-        let is_late = |(_, call): &(usize, &Call)| {
-            let partner = call.from.group().and_then(|group| step.partner_of(group));
-            partner.is_some()
-                && partner == call.to.group()
-                && call.sent < step.at
-                && call.delivered.is_some_and(|at| step.at < at && last_call < at + LATE)
-        };
-        if let Some((place, call)) = self.trace.calls.iter().enumerate().rfind(is_late) {
-            self.add_trigger(call.from, Trigger::Reply(place));
-        }
-    }
-
-    /// Reports a source group that advanced to the configuration of `step` before it can have
-    /// received the shard.
-    fn add_skipped_arrival(&mut self, step: &Move) {
-        let brings_it =
-            |it: &Move| it.shard == step.shard && it.to == step.from && it.number < step.number;
-        let Some(arrival) = self.moves().into_iter().rfind(brings_it) else { return };
-        let got = |number: u64| {
-            let mut queries = self.trace.queries.iter();
-            queries
-                .find(|it| {
-                    it.by.group() == Some(step.from) && it.got == number && it.asked == Some(number)
-                })
-                .map(|it| it.at)
-        };
-        // A group that asks for configurations in order has adopted one when it asks for the next.
-        let (Some(before), Some(after)) = (got(step.number), got(step.number + 1)) else { return };
-        let calls = self.calls_between(&arrival);
-        if before < after && calls.iter().all(|call| call.answered().is_none_or(|at| after < at)) {
-            let text = format!(
-                "{} asked beyond configuration {} before any answered call with {}, which had the shard",
-                self.group_name(step.from),
-                step.number,
-                self.group_name(arrival.from)
-            );
-            self.add_sentence(Party::Test, after, text, None);
         }
     }
 
@@ -284,8 +244,7 @@ impl<'a> FailedRun<'a> {
             "{from} and {to} have not called each other since configuration {}",
             step.number
         );
-        self.clue(&[M8, M2], Strength::Sign, &text);
-
+        self.clue(&[M2], Strength::Sign, &text);
         self.add_final_sentence(Party::Test, text, None);
         let is_transfer = |call: &&Call| {
             let is_of_shards = |party: Party| {
@@ -303,7 +262,7 @@ impl<'a> FailedRun<'a> {
             seconds(other.sent)
         );
         if let Some(line) = thread.and_then(|thread| line_of(thread.spawned_at)) {
-            self.add_sentence(other.from, other.sent, text, Some(line));
+            self.add_event(other.from, other.events.sent, text, Some(line));
         }
     }
 
@@ -323,7 +282,8 @@ impl<'a> FailedRun<'a> {
             let text = format!(
                 "{name} has acted as the leader since {at}, and has sent no entry of its own term"
             );
-            self.add_sentence(leader, elected.sent, text, None);
+            self.clue(&[M8], Strength::Sign, &text);
+            self.add_event(leader, elected.events.sent, text, None);
         }
     }
 }

@@ -11,7 +11,8 @@ use lab_rules::{Act, Breach, Violation, counted, seconds};
 use lab_trace::{Call, Operation, ServerAction, line_of};
 use labrt_host::Operation as Wait;
 
-use super::failed_run::{FailedRun, Line, Strength};
+use super::failed_run::{FailedRun, Strength};
+use super::steps::Line;
 use super::text::{AT_ONCE, span};
 use super::writes::written;
 use crate::rule_id::RuleId::*;
@@ -90,20 +91,18 @@ impl<'a> FailedRun<'a> {
         let is_without_log = is_without_log
             && !has_given_up
             && last.is_some_and(|call| self.may_be_behind(call.to, violation));
-        if is_read
-            && !is_without_log
-            && !has_given_up
-            && !last.is_some_and(|call| {
-                self.add_reply_to_read(operation, call) || self.add_early_answer(operation, call)
-            })
+        let is_open = is_read && !is_without_log && !has_given_up;
+        if is_open
+            && !last.is_some_and(|call| self.add_former_owner(operation, call))
+            && self.follow_write(operation, violation)
         {
-            if self.follow_writes(operation, violation) {
-                return;
-            }
-            self.explain_late_copy(operation);
-            self.add_retries(violation);
+            return;
         }
         let Some(call) = last else { return };
+        let is_query = matches!(operation.request, ClientRequest::Query(_));
+        if is_query && !is_without_log && self.explain_history(call.to).is_some() {
+            return;
+        }
         let lost = calls.iter().filter(|call| call.delivered.is_none() && !call.is_copy()).count();
         let client = operation.client;
         let text = operation.request.to_string().replace('`', "");
@@ -114,7 +113,7 @@ impl<'a> FailedRun<'a> {
             ),
         };
         self.add_exchange(&opening, call);
-        self.add_end_of_wait(call);
+        self.add_application(call);
         if is_without_log {
             let text =
                 format!("{} sent no new entry while it handled this request", self.name(call.to));

@@ -64,6 +64,16 @@ impl<'a> PaperState<'a> {
         self.0.iter().find(|(_, item)| item.key.is_some_and(|key| is_named(key, name)))
     }
 
+    /// Whether the state has the field with this name of Figure 2.
+    pub(super) fn has(&self, name: &str, server_count: usize) -> bool {
+        match name {
+            "current_term" => self.term().is_some(),
+            "log" => self.field(LOG).or_else(|| self.field("logs")).is_some(),
+            "match_index" if !self.match_indexes(server_count).is_empty() => true,
+            _ => self.field(&name.replace('_', "")).is_some(),
+        }
+    }
+
     fn number(&self, name: &str) -> Option<Field<u64>> {
         let (path, item) = self.field(name)?;
         Some(Field { path: path.clone(), value: item.number()? })

@@ -1,9 +1,8 @@
 //! The trail of a ReadIndex read that is stale, or that gets no index.
 
 use lab_messages::{GroupIndex, Party};
-use lab_rules::voters::members;
 use lab_rules::{Breach, OpenRead, counted, seconds};
-use lab_trace::{ActionKind, Call, line_of};
+use lab_trace::{ActionKind, Call};
 
 use super::failed_run::{FailedRun, Strength};
 use crate::rule_id::RuleId::*;
@@ -16,7 +15,7 @@ impl FailedRun<'_> {
         breach: Breach,
     ) {
         if breach == Breach::READ_HANGS {
-            return self.add_waiting_reads(group);
+            return self.explain_stuck_call();
         }
         let Some(server) = server else { return };
         let last = self.actions(server).rev().find_map(|action| match action.kind {
@@ -27,8 +26,6 @@ impl FailedRun<'_> {
         let Some((action, read)) = last else { return };
         if breach == Breach::STALE_READ_INDEX {
             self.explain_stale_index(group, server, read);
-        } else if breach == Breach::READ_NOT_CONFIRMED && self.servers(group).len() == 1 {
-            self.advise(F2, "a single server is a majority: it commits its no-op entry and confirms a read at once");
         }
         if let Some(context) = action.context {
             self.add_trigger(server, context.trigger);
@@ -54,9 +51,9 @@ impl FailedRun<'_> {
             "at {}, {leader} first sent as the leader of term {term}",
             seconds(newest.sent)
         );
-        self.add_sentence(newest.from, newest.sent, text, None);
+        self.add_event(newest.from, newest.events.sent, text, None);
         let text = format!("index {index} was first applied at {}", seconds(delivery.at));
-        self.add_sentence(delivery.by, delivery.at, text, None);
+        self.add_event(delivery.by, delivery.event, text, None);
 
         let own_term = self.term_before(server, self.at);
         // A leader that is the only voter may send nothing, so only its commands show it.
@@ -77,32 +74,6 @@ impl FailedRun<'_> {
             );
             self.clue(&[F2], Strength::Strong, &reason);
             self.add_final_sentence(server, reason, None);
-            let voters = self.findings.voters.get(&group).map(|it| members(it.at(index)));
-            if voters.is_some_and(|it| !it.contains(&read.server)) {
-                self.advise(
-                    F2,
-                    "count only the present voters, and yourself only if you are one of them",
-                );
-            }
-        } else if newest.from != server {
-            self.advise(F2, "a follower declines a read, or asks its leader for a confirmed index");
-        }
-    }
-
-    fn add_waiting_reads(&mut self, group: GroupIndex) {
-        for server in self.servers(group) {
-            let reads =
-                self.waiting_threads(server).into_iter().filter(|it| it.name == "confirm_read");
-            if let Some(wait) =
-                reads.filter_map(|thread| thread.waits.as_ref()).min_by_key(|wait| wait.since)
-            {
-                let text = format!(
-                    "a read of {} has waited since {}",
-                    self.name(server),
-                    seconds(wait.since)
-                );
-                self.add_sentence(server, wait.since, text, line_of(wait.place));
-            }
         }
     }
 }

@@ -5,12 +5,10 @@ use std::time::Duration;
 
 use lab_messages::{GroupIndex, Party, Rpc};
 use lab_rules::{counted, seconds};
-use lab_trace::{ActionKind, Call, Gap, ServerAction, Trigger, line_of};
-use labapi::SaveChange;
+use lab_trace::{ActionKind, Call, ServerAction, Trigger, line_of};
 use labrt_host::watch::ThreadReport;
 
 use super::failed_run::{FailedRun, Strength};
-use super::text::{LATE, span};
 use crate::rule_id::RuleId::*;
 
 /// A server that has known of a commit for this long should have applied it.
@@ -61,13 +59,16 @@ impl<'a> FailedRun<'a> {
         } else if let Some(follower) = lacking.first() {
             self.explain_unacknowledged(journey, *follower);
         } else if let Some(follower) = servers.iter().find(|it| self.delivered(**it) < index) {
-            self.explain_unannounced(journey, *follower);
+            if let Some(last) = self.requests(journey, *follower).pop() {
+                let name = self.name(*follower);
+                self.add_exchange(&format!("{name} has not applied it; its last request is"), last);
+            }
         } else if !self.findings.setup.has_clients && self.delivered(leader) < index {
             let text = format!(
                 "{name} has announced commit index {announced}, and has not applied index {index}"
             );
             self.add_timeless_sentence(leader, text, None);
-            self.add_applier(leader, journey.since);
+            self.add_applier(leader);
         }
     }
 
@@ -166,7 +167,7 @@ impl<'a> FailedRun<'a> {
             (None, Some(at)) => self.add_restart(server, at, None),
             (None, None) => {}
         }
-        self.add_applier(server, first.arrived.unwrap_or_default());
+        self.add_applier(server);
         self.add_trigger(server, Trigger::Request(place));
         // The paper's reply to a snapshot has no field that says whether the follower has taken it.
         let verb = if first.rpc.is_snapshot() { "answered" } else { "accepted" };
@@ -177,13 +178,7 @@ impl<'a> FailedRun<'a> {
             first.method
         );
         self.add_timeless_sentence(server, text, None);
-        let saves_it = |action: &ServerAction| {
-            action.kind == ActionKind::Saves(SaveChange::Snapshot)
-                && first.arrived <= Some(action.at)
-        };
-        if first.rpc.is_snapshot() && !self.actions(server).any(saves_it) {
-            self.advise(N4, "ignore a snapshot only if you have committed its last entry");
-        } else if news.iter().all(|(_, call)| call.rpc.is_heartbeat()) {
+        if news.iter().all(|(_, call)| call.rpc.is_heartbeat()) {
             self.advise(
                 C4,
                 "a heartbeat must advance commit_index too, and that must wake the applier",
@@ -193,7 +188,7 @@ impl<'a> FailedRun<'a> {
     }
 
     /// Reports where the applier thread waits.
-    fn add_applier(&mut self, server: Party, since: Duration) {
+    fn add_applier(&mut self, server: Party) {
         // All servers run the same code, so an entry that any of them applies shows which thread
         // that is.
         let delivery = self.trace.actions.iter().rfind(|action| index_of(action).is_some());
@@ -213,16 +208,6 @@ impl<'a> FailedRun<'a> {
         let text =
             format!("thread '{}' of {name} {verb} since {}", report.name, seconds(wait.since));
         self.add_final_sentence(server, text, line_of(wait.place));
-        let before_wait = |gap: &&Gap| gap.thread == report.number && since <= gap.at;
-        if let Some(gap) = self.trace.threads.gaps.iter().rfind(before_wait)
-            && Self::waits_for_news(wait.operation)
-        {
-            let text = format!(
-                "thread '{}' of {name} took a lock twice before it waited, and another thread took one in between",
-                report.name
-            );
-            self.add_final_sentence(server, text, line_of(gap.second));
-        }
     }
 
     /// Explains why the leader does not commit an entry that a majority has.
@@ -233,19 +218,6 @@ impl<'a> FailedRun<'a> {
         let name = self.name(journey.leader);
         let text = format!("{name} got that reply, and has sent no commit index above {announced}");
         self.add_timeless_sentence(journey.leader, text, self.resuming_line(last));
-        self.add_dropped_reply(last);
-    }
-
-    /// Reports a slow reply after which the calling thread did nothing.
-    fn add_dropped_reply(&mut self, call: &Call) {
-        let took = call.delivered.unwrap_or(call.sent) - call.sent;
-        if took > LATE && call.resumed_at.is_none() {
-            let text = format!(
-                "that reply took {}, and the thread that got it has taken no lock and woken nobody since",
-                span(took)
-            );
-            self.add_timeless_sentence(call.from, text, self.sending_line(call));
-        }
     }
 
     fn explain_unacknowledged(&mut self, journey: Journey, follower: Party) {
@@ -318,8 +290,7 @@ impl<'a> FailedRun<'a> {
         tried.dedup();
         let later_term =
             last.raft_reply().and_then(|it| it.term).filter(|term| journey.term < *term);
-        let has_snapshot =
-            self.actions(last.to).any(|it| it.kind == ActionKind::Saves(SaveChange::Snapshot));
+        let has_snapshot = self.trace.snapshots.last(last.to, self.at).is_some();
         let text = match (later_term, &tried[..]) {
             (Some(term), _) => {
                 format!("{leader} got a reply of term {term}, and has not shown that term")
@@ -333,19 +304,11 @@ impl<'a> FailedRun<'a> {
                 format!("{leader} goes back one index for each refusal")
             }
             (_, [newest, ..]) if refusals.get(3).and_then(prev) == Some(*newest) => {
-                let text =
-                    format!("{leader} tries previous index {newest} again after each refusal");
-                match self.highest_offer(journey, last.to).filter(|offer| offer < newest) {
-                    Some(offer) => {
-                        format!("{text}, although it has sent {name} only up to index {offer}")
-                    }
-                    None => text,
-                }
+                format!("{leader} tries previous index {newest} again after each refusal")
             }
             _ => return,
         };
         self.add_timeless_sentence(journey.leader, text, self.resuming_line(last));
-        self.add_dropped_reply(last);
     }
 
     /// Reports it if the follower has accepted the previous entry of `refused` with another term.
@@ -378,32 +341,6 @@ impl<'a> FailedRun<'a> {
             "send the term of the entry at the previous index; it never changes while you lead",
         );
         true
-    }
-
-    /// The highest index that the leader has sent in a request that `follower` has not refused. `None`
-    /// if it has accepted none.
-    fn highest_offer(&self, journey: Journey, follower: Party) -> Option<u64> {
-        let mut offers = self.requests(journey, follower);
-        offers.retain(|it| it.is_accepted() || it.reply.is_none() && !it.rpc.is_heartbeat());
-        offers.iter().find(|call| call.is_accepted())?;
-        offers.iter().filter_map(|call| call.rpc.last()).max()
-    }
-
-    /// Reports a `follower` that has the committed entry, but has accepted no request that commits
-    /// it.
-    fn explain_unannounced(&mut self, journey: Journey, follower: Party) {
-        let requests = self.requests(journey, follower);
-        let tells = |call: &&Call| journey.index <= call.rpc.confirmed() && call.is_accepted();
-        if requests.iter().any(tells) {
-            return;
-        }
-        let Some(last) = requests.last() else { return };
-        let text = format!(
-            "{} has accepted no request that commits index {}",
-            self.name(follower),
-            journey.index
-        );
-        self.add_exchange(&format!("{text}; the last one is"), last);
     }
 }
 

@@ -8,8 +8,9 @@ use lab_report::evidence::micros;
 use lab_rules::seconds;
 use lab_trace::{ActionKind, Section, ServerAction, State, line_of};
 
-use super::failed_run::{FailedRun, Line};
+use super::failed_run::FailedRun;
 use super::shown_changes::with_changes;
+use super::steps::Line;
 
 /// One state of a server around a restart.
 pub(super) struct Restored<'a> {
@@ -24,12 +25,18 @@ impl<'a> FailedRun<'a> {
     /// `make` is to blame.
     pub(super) fn add_restart(&mut self, server: Party, at: Duration, line: impl Into<Line>) {
         let name = self.name(server);
+        let line = line.into();
         let mut changes = Vec::new();
         let mut saved = None;
+        let mut section = None;
         for Restored { before, after } in self.restored(server, at) {
             let Some(&(last, before)) = before.last() else { continue };
+            if !self.is_in_crate_of(before, line.source.as_deref()) {
+                continue;
+            }
             self.told_sections.insert(last);
             self.told_sections.extend(after.map(|(place, _)| place));
+            section = section.max(after.map(|(place, _)| place));
             match (before.after(), after.and_then(|(_, section)| section.after())) {
                 (Some(before), _) if !self.has_shown_state() => saved = before.brief("saved", 80),
                 (Some(before), Some(after)) => changes.extend(before.changes_to(after)),
@@ -37,9 +44,18 @@ impl<'a> FailedRun<'a> {
             }
         }
         self.sort_changes(&mut changes);
+        changes.sort_by_key(|change| !line.path.as_ref().is_some_and(|it| change.overlaps(it)));
         let text = format!("at {}, {name} restarted", seconds(at));
-        let fact = Fact { at_us: Some(micros(at)), ..self.fact(server, text, line.into()) };
+        let restart =
+            self.actions(server).find(|it| (it.kind, it.at) == (ActionKind::Restarts, at));
+        let event = restart.map(|it| it.event);
+        let fact =
+            Fact { event, section, at_us: Some(micros(at)), ..self.fact(server, text, &line) };
         self.timeline.add(Some(at), with_changes(fact, changes));
+        if self.findings.setup.has_clients && line.source.is_some() {
+            return; // The saves are Raft's, and the restart of a service is to blame.
+        }
+
         let contents = saved.map_or(String::new(), |saved| format!(", and had {saved}"));
         let text = match self.last_save(server, at) {
             Some(save) => format!("the last save of {name} was at {}{contents}", seconds(save.at)),

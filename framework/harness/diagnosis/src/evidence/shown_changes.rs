@@ -33,6 +33,15 @@ pub(super) fn with_changes(mut fact: Fact, changes: Vec<FieldChange>) -> Fact {
     fact
 }
 
+/// Whether a reader would miss the steps that lead from one value of a field to the other. A log, a
+/// timer and a rising number change all the time.
+pub(super) fn is_jump(from: &str, to: &str) -> bool {
+    match (from.parse::<i64>(), to.parse::<i64>()) {
+        (Ok(from), Ok(to)) => to < from || to == from + 1,
+        _ => from != to && !is_time(to) && !to.contains(['[', '{', '"']),
+    }
+}
+
 /// Whether this is the `Debug` text of a duration, such as `1.5s` or `690ms`.
 fn is_time(value: &str) -> bool {
     let unit = value.trim_start_matches(|symbol: char| symbol.is_ascii_digit() || symbol == '.');
@@ -70,6 +79,12 @@ mod tests {
         assert_eq!(shown(&[("log", "[]"), ("due", "1.5s")]), [">log", "due"]);
         assert_eq!(shown(&[("log", "[]"), ("votes", "1")]), [">log", ">votes"]);
         assert_eq!(shown(&[("due", "1.5s")]), [">due"]);
+    }
+
+    #[test]
+    fn a_reset_is_a_jump_and_ordinary_progress_is_not() {
+        assert!(is_jump("Some(1)", "None") && is_jump("1", "-1") && is_jump("3", "4"));
+        assert!(!is_jump("None", "None") && !is_jump("28", "58") && !is_jump("1.5s", "2s"));
     }
 
     #[test]

@@ -3,7 +3,7 @@
 
 use std::time::Duration;
 
-use lab_messages::{Party, Reply, Rpc};
+use lab_messages::{Party, Rpc};
 use lab_report::places::are_of_one_crate;
 use lab_rules::{Breach, Violation, seconds};
 use lab_trace::{ActionKind, Call, ServerAction, Trigger, line_of};
@@ -11,69 +11,11 @@ use labapi::SaveChange;
 
 use super::acts::RECENTLY;
 use super::failed_run::{FailedRun, Strength};
-use super::text::{LATE, span};
 use crate::rule_id::RuleId::*;
 
-const ONE_APPLIER: &str =
-    "let one thread send both the entries and the snapshots on the apply channel";
-
 impl FailedRun<'_> {
-    /// Adds clues for the rules about the message that triggered `action`.
-    pub(super) fn add_trigger_clues(&mut self, trigger: Trigger, action: &ServerAction) {
-        match trigger {
-            Trigger::Request(call) => self.add_request_clues(&self.trace.calls[call], action),
-            Trigger::Reply(call) => self.add_reply_clues(&self.trace.calls[call], action),
-            Trigger::Timer(..) | Trigger::Test(_) => {}
-        }
-    }
-
-    fn add_reply_clues(&mut self, call: &Call, action: &ServerAction) {
-        let (Some(term), Some(at)) = (call.rpc.term(), call.delivered) else { return };
-        let own = self.term_before(action.by, at);
-        if own <= term {
-            return;
-        }
-        let rules: &[_] = if call.rpc.is_vote() { &[L5, R1] } else { &[R1, L5, S4] };
-        let reason = format!(
-            "at {}, {} had shown term {own}, and got a reply to a request of term {term}",
-            seconds(at),
-            self.name(action.by)
-        );
-        self.clue(rules, Strength::Sign, &reason);
-    }
-
-    /// Whether no action of `server` before this time shows a commit of `index`.
-    fn had_not_committed(&self, server: Party, index: u64, at: Duration) -> bool {
-        self.actions(server).take_while(|action| action.at < at).all(|action| match action.kind {
-            ActionKind::Delivers(delivered) | ActionKind::DeliversSnapshot(delivered) => {
-                delivered < index
-            }
-            ActionKind::Sends(call) | ActionKind::Answers(call) => {
-                self.trace.calls[call].rpc.confirmed() < index
-            }
-            _ => true,
-        })
-    }
-
-    /// Rules out N4 if the applied snapshot was still new when its handler took the lock. The
-    /// server was then right to install it.
-    pub(super) fn rule_out_old_snapshot(
-        &mut self,
-        trigger: Option<Trigger>,
-        action: &ServerAction,
-    ) {
-        if let (Some(Trigger::Request(call)), ActionKind::DeliversSnapshot(index)) =
-            (trigger, action.kind)
-            && let Some(handler) = self.trace.calls[call].handler
-            && let Some(locked) = self.trace.threads.all.get(&handler).and_then(|it| it.first_lock)
-            && self.had_not_committed(action.by, index, locked)
-        {
-            self.evidence.obeyed.push(N4);
-            self.advise(N8, ONE_APPLIER);
-        }
-    }
-
-    fn add_request_clues(&mut self, call: &Call, action: &ServerAction) {
+    /// Adds clues for the rules about the request that triggered `action`.
+    pub(super) fn add_request_clues(&mut self, call: &Call, action: &ServerAction) {
         use Strength::{Sign, Strong};
         let (Some(term), Some(at)) = (call.rpc.term(), call.arrived) else { return };
         let own = self.term_before(action.by, at);
@@ -87,27 +29,7 @@ impl FailedRun<'_> {
                 Strong,
                 format!("refused a request of the earlier term {term}, but acted on it"),
             ),
-            _ if Some(term) < answered_in && call.raft_reply().is_some_and(says_yes) => (
-                &[E10],
-                Strength::Strong,
-                format!("accepted a request of term {term}, and answered with a later term"),
-            ),
-            // A test sends a request with an old term just to learn the current one.
-            _ if term < own && is_refused => return,
-            _ if term < own => (
-                &[E10, A6],
-                Sign,
-                format!("had shown term {own}, and got a request of term {term}"),
-            ),
-            (Rpc::Vote { .. }, ActionKind::Answers(_))
-                if call.is_accepted() && self.has_been_candidate(action.by, term) =>
-            {
-                (
-                    &[E8],
-                    Sign,
-                    format!("gave its vote in term {term}, in which it had asked for votes itself"),
-                )
-            }
+            _ if term < own => return,
             (Rpc::Vote { .. }, _) => return,
             // Many servers fill in the reply before they adopt the term. That explains no applied entry.
             _ if !delivers
@@ -122,17 +44,6 @@ impl FailedRun<'_> {
                 let rules: &[_] = if rpc.is_heartbeat() { &[A1, A6] } else { &[A6] };
                 (rules, Strong, "refused a request, and then applied an entry".to_owned())
             }
-            (Rpc::Append { prev, .. }, ActionKind::Answers(_))
-                if self.has_older_entry(call, prev) =>
-            {
-                (
-                    &[A4],
-                    Sign,
-                    format!(
-                        "got a request after index {prev}, which it had last seen in a request of an earlier term"
-                    ),
-                )
-            }
             (rpc, _) if rpc.is_heartbeat() => (&[A1, A5], Sign, "got a heartbeat".to_owned()),
             (Rpc::Append { prev, last, .. }, ActionKind::Delivers(index))
                 if prev < index && index <= last =>
@@ -143,21 +54,9 @@ impl FailedRun<'_> {
                     format!("got an entry for index {index}, and then applied that index"),
                 )
             }
-            _ if call.is_copy() || at - call.sent > LATE => {
-                (&[A2, S4], Sign, format!("got a request that was {} old", span(at - call.sent)))
-            }
             _ => return,
         };
         self.clue(rules, strength, &format!("at {}, {} {what}", seconds(at), self.name(action.by)));
-    }
-
-    /// Whether the receiver of `call` has last accepted or sent `index` in an earlier term.
-    fn has_older_entry(&self, call: &Call, index: u64) -> bool {
-        let brings_it = |other: &&Call| {
-            (other.from == call.to || other.to == call.to && other.is_accepted())
-                && matches!(other.rpc, Rpc::Append { prev, last, .. } if prev < index && index <= last)
-        };
-        self.calls().rfind(brings_it).is_some_and(|other| other.rpc.term() < call.rpc.term())
     }
 
     /// Notes the clues in what `server` has applied since its restart.
@@ -169,10 +68,6 @@ impl FailedRun<'_> {
                 && matches!(action.kind, ActionKind::Delivers(_) | ActionKind::DeliversSnapshot(_))
         };
         let deliveries: Vec<&ServerAction> = self.actions(server).filter(is_delivery).collect();
-        let threads = deliveries.iter().filter_map(|action| Some(action.context?.thread));
-        if S2.is_among(violation.breach.rules) && threads.clone().min() != threads.max() {
-            self.advise(C3, ONE_APPLIER);
-        }
         self.add_snapshot_before_repetition(server, &deliveries);
         let has_got_one =
             |call: &Call| call.to == server && call.rpc.is_snapshot() && restart < call.arrived;
@@ -212,10 +107,6 @@ impl FailedRun<'_> {
         }
     }
 
-    pub(super) fn has_been_candidate(&self, server: Party, term: u64) -> bool {
-        self.calls().any(|call| call.from == server && call.rpc == Rpc::Vote { term })
-    }
-
     /// Reports a race: another thread ran between two critical sections of one of `threads`.
     pub(super) fn add_race(&mut self, server: Party, until: Duration, threads: &[u64]) {
         let trace = self.trace;
@@ -247,8 +138,4 @@ impl FailedRun<'_> {
             }
         }
     }
-}
-
-fn says_yes(reply: Reply) -> bool {
-    reply.success.or(reply.vote_granted) == Some(true)
 }

@@ -40,13 +40,11 @@ impl<'a> FailedRun<'a> {
             wait.verb(),
             seconds(wait.since)
         );
-        self.add_first_sentence(server, text, Some(line.clone()));
+        self.add_first_sentence(server, text, Some(line));
         if let Some(needed) = self.needed_thread(call) {
             // That thread has the bug, so its line is quoted first.
-            return self.add_needed_thread(server, needed);
+            self.add_needed_thread(server, needed);
         }
-        self.add_other_waits(server, call);
-        self.timeline.focus_on(Some(line));
     }
 
     /// The last thread in the chain of those that `waiting` needs.

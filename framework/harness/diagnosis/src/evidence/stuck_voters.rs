@@ -60,15 +60,6 @@ impl<'a> FailedRun<'a> {
         if let Some(step) = history.steps().last().filter(|it| it.voters.sets.len() > 1) {
             let text = format!("the voters have been joint since {}", seconds(step.at));
             self.add_timeless_sentence(leader, text, None);
-            self.advise(
-                J3,
-                "each leader that finds a committed joint configuration in its log appends the new configuration",
-            );
-        } else if let ActionKind::AnswersTarget(_, Err(_)) = answer.kind {
-            self.advise(
-                J1,
-                "accept a target configuration that you have already reached, and one that replaces an unfinished change",
-            );
         }
     }
 
@@ -106,17 +97,7 @@ impl<'a> FailedRun<'a> {
         let granted = own.filter(|it| is_granted(it) == Some(true));
         let friends = numbers(granted.clone().map(|it| it.to).chain([best.from]));
         let voters = history.latest();
-        let is_absent_newcomer = |peer: &&usize| {
-            !friends.contains(peer)
-                && !members(voters).contains(peer)
-                && self.trace.targets.last().is_some_and(|target| target.contains(peer))
-        };
-        if let Some(newcomer) = peers.iter().find(is_absent_newcomer) {
-            let text = format!(
-                "{name} asks server {newcomer} in vain, and the last applied configuration lacks server {newcomer}"
-            );
-            self.add_timeless_sentence(best.from, text, None);
-        } else if is_quorum(&friends, voters) {
+        if is_quorum(&friends, voters) {
             let reason = format!(
                 "{name} and those that said yes are {friends:?}, a quorum of {}",
                 in_words(voters)

@@ -3,21 +3,21 @@
 
 use std::time::Duration;
 
-use lab_messages::{GroupIndex, Party};
+use lab_messages::{GroupIndex, Party, Rpc};
 use lab_report::Link;
-use lab_report::evidence::micros;
 use lab_rules::voters::in_words;
 use lab_rules::{VotersAnswer, seconds};
 use lab_trace::{ActionKind, Call, ServerAction, Trigger, line_of};
 use labapi::{SaveChange, State};
 
-use super::failed_run::{FailedRun, Line};
+use super::failed_run::FailedRun;
+use super::steps::Line;
 
 /// A handler that answers within this time cannot have waited for a commit.
 pub(super) const AT_ONCE: Duration = Duration::from_millis(1);
 
 /// A message is late after this time. An unreliable network takes up to 27 ms.
-pub(super) const LATE: Duration = Duration::from_millis(40);
+const LATE: Duration = Duration::from_millis(40);
 
 /// Formats a duration, such as "0.3 ms", "120 ms" or "2.500 s".
 pub(super) fn span(time: Duration) -> String {
@@ -55,10 +55,27 @@ impl FailedRun<'_> {
     /// The first line of the call's handler that called labrt. That line usually takes the lock.
     pub(super) fn handling_line(&self, call: &Call) -> Line {
         let Some(handler) = call.handler else { return Line::default() };
-        let line = Line::passed(self.trace.line_of_thread(handler));
+        // The handler of a service may ask its Raft something first.
+        let mut places = self.trace.threads.all.get(&handler).into_iter().flat_map(|it| &it.places);
+        let own = places.find(|it| call.rpc == Rpc::Other && self.is_of_service(**it));
+        let line =
+            Line::passed(own.and_then(|it| line_of(*it)).or(self.trace.line_of_thread(handler)));
         self.with_sections(line, handler, |trigger| {
             matches!(trigger, Trigger::Request(it) if self.trace.calls[it].handler == call.handler)
         })
+    }
+
+    /// Like `handling_line`. But if the handler of a service has waited, it answered after that wait,
+    /// and its earlier changes are no part of the answer.
+    pub(super) fn answering_line(&self, call: &Call) -> Line {
+        let handler = call.handler.filter(|_| call.rpc == Rpc::Other);
+        let waited_at = handler.and_then(|it| self.trace.threads.all.get(&it)?.waited_at);
+        match handler.zip(waited_at.and_then(line_of)) {
+            Some((handler, line)) => {
+                Line { ran: self.lines_run(handler, |_| true), ..Line::passed(Some(line)) }
+            }
+            None => self.handling_line(call),
+        }
     }
 
     /// The caller's first line that called labrt after the call had returned.
@@ -76,8 +93,11 @@ impl FailedRun<'_> {
         let text = format!("{opening} {request}, sent at {}", seconds(call.sent));
         // If a Raft request was answered, the line that sent it is not to blame.
         let line = if call.raft_reply().is_some() { None } else { self.sending_line(call) };
-        self.add_sentence(call.from, call.sent, text, line);
-        if let Some(at) = call.answered() {
+        self.add_event(call.from, call.events.sent, text, line.clone());
+        if call.from.client().is_some() && call.delivered.is_some() {
+            self.timeline.acquit(line.as_deref());
+        }
+        if let Some((at, event)) = call.answered().zip(call.events.answered) {
             let server = self.name(call.to);
             let reply = call.describe_reply();
             let lost = if call.delivered.is_none() { "; this reply has not arrived" } else { "" };
@@ -85,12 +105,8 @@ impl FailedRun<'_> {
             // Neither is the handler of a follower that accepted the entries, since the trail
             // follows their sender.
             let is_taken = call.rpc.last().is_some() && call.is_accepted();
-            self.add_sentence(
-                call.to,
-                at,
-                text,
-                if is_taken { Line::default() } else { self.handling_line(call) },
-            );
+            let line = if is_taken { Line::default() } else { self.answering_line(call) };
+            self.add_event(call.to, event, text, line);
         }
     }
 
@@ -102,7 +118,7 @@ impl FailedRun<'_> {
     /// Like `add_trigger`, but uses the line `other`, if given, instead of the trigger's own line.
     pub(super) fn add_trigger_at(&mut self, server: Party, trigger: Trigger, other: Option<Line>) {
         let name = self.name(server);
-        let (at, text, line) = match trigger {
+        let (at, event, text, line) = match trigger {
             Trigger::Request(call) => {
                 let call = &self.trace.calls[call];
                 let at = call.arrived.unwrap_or(call.sent);
@@ -114,7 +130,7 @@ impl FailedRun<'_> {
                 if at - call.sent > LATE {
                     text += &format!(", {} after it was sent", span(at - call.sent));
                 }
-                (at, text, self.handling_line(call))
+                (at, call.events.arrived, text, self.handling_line(call))
             }
             Trigger::Reply(call) => {
                 let call = &self.trace.calls[call];
@@ -133,11 +149,11 @@ impl FailedRun<'_> {
                 let text = format!(
                     "{name} got the reply {reply} from {peer}, {age} after it sent {request}"
                 );
-                (at, text, self.resuming_line(call))
+                (at, call.events.delivered, text, self.resuming_line(call))
             }
             Trigger::Timer(place, at) => {
                 let line = self.with_first_sections(line_of(place).into(), |it| it == trigger);
-                (at, format!("a timer of {name} ran out"), line)
+                (at, None, format!("a timer of {name} ran out"), line)
             }
             Trigger::Test(thread) => {
                 let called = self.trace.threads.all.get(&thread);
@@ -146,8 +162,7 @@ impl FailedRun<'_> {
                 let line = Line::passed(self.trace.line_of_thread(thread));
                 let line =
                     other.unwrap_or_else(|| self.with_sections(line, thread, |it| it == trigger));
-                let fact = self.fact(server, text, line);
-                return self.timeline.add(called.first_lock, fact);
+                return self.add_at(server, called.first_lock, None, text, line);
             }
         };
         let mut text = format!("at {}, {text}", seconds(at));
@@ -160,7 +175,7 @@ impl FailedRun<'_> {
             text += &format!(", and acted on it at {}", seconds(began));
             acted = began;
         }
-        self.add_sentence(server, acted, text, other.unwrap_or(line));
+        self.add_at(server, Some(acted), event, text, other.unwrap_or(line));
     }
 
     /// Whether all saves happen at one line. That line is then a shared helper, and reveals nothing
@@ -185,7 +200,7 @@ impl FailedRun<'_> {
             }
             ActionKind::Answers(call) => {
                 let call = &self.trace.calls[call];
-                line = self.handling_line(call);
+                line = self.answering_line(call);
                 format!("answered {}", call.describe_reply())
             }
             ActionKind::Delivers(index) => format!("applied index {index}"),
@@ -194,7 +209,7 @@ impl FailedRun<'_> {
             }
             ActionKind::Saves(SaveChange::RaftState) => "saved a new state".to_owned(),
             ActionKind::Saves(SaveChange::Snapshot)
-                if self.trace.has_erased_snapshot(micros(action.at)) =>
+                if self.trace.snapshots.is_erased(action.by, action.at) =>
             {
                 "erased its snapshot with a save that had none".to_owned()
             }
@@ -226,6 +241,6 @@ impl FailedRun<'_> {
             ActionKind::Restarts => return self.add_restart(action.by, action.at, None),
         };
         let text = format!("at {}, {} {text}", seconds(action.at), self.name(action.by));
-        self.add_sentence(action.by, action.at, text, line);
+        self.add_event(action.by, action.event, text, line);
     }
 }

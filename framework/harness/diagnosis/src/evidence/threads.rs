@@ -6,10 +6,11 @@ use std::time::Duration;
 use lab_messages::Party;
 use lab_rules::seconds;
 use lab_trace::{Call, Thread, WaitEnd, line_of};
-use labrt_host::Operation;
 use labrt_host::watch::ThreadReport;
+use labrt_host::{Operation, Place};
 
-use super::failed_run::{FailedRun, Line};
+use super::failed_run::FailedRun;
+use super::steps::Line;
 use super::text::span;
 use crate::locks::{cycle, is_for_lock};
 
@@ -110,6 +111,16 @@ impl<'a> FailedRun<'a> {
     /// Reports how the last wait of the handler of `call` ended. In a service, this leads into the
     /// apply loop.
     pub(super) fn add_end_of_wait(&mut self, call: &Call) {
+        self.add_waker(call, |lock, _| lock);
+    }
+
+    /// Like `add_end_of_wait`, but at the first write of the step that woke the handler. That write
+    /// applies the request.
+    pub(super) fn add_application(&mut self, call: &Call) {
+        self.add_waker(call, |lock, first_write| first_write.unwrap_or(lock));
+    }
+
+    fn add_waker(&mut self, call: &Call, choose: fn(Place, Option<Place>) -> Place) {
         let threads = &self.trace.threads.all;
         let name = self.name(call.to);
         match call.handler.and_then(|it| threads.get(&it)?.wait_end) {
@@ -122,7 +133,10 @@ impl<'a> FailedRun<'a> {
                 // The waker may apply further entries at the same instant, so the count of sections
                 // decides, not the time.
                 let section = self.section_of_step(waker, at, waker.section_count);
-                let line = self.line_in(section, Line::passed(line_of(waker.place)));
+                let first_write =
+                    section.filter(|_| self.has_shown_state()).map(|it| self.section(it).place);
+                let line =
+                    self.line_in(section, Line::passed(line_of(choose(waker.place, first_write))));
                 self.add_sentence(call.to, at, text, line);
             }
             Some(WaitEnd::Timeout(place, length)) => {
@@ -155,14 +169,6 @@ impl<'a> FailedRun<'a> {
     /// Reports where the threads of `party` wait. A party that does nothing has few threads.
     pub(super) fn add_waits(&mut self, party: Party) {
         self.add_waits_of(party, &self.waiting_threads(party));
-    }
-
-    /// Like `add_waits`, but leaves out the threads that wait at the same line as `known`.
-    pub(super) fn add_other_waits(&mut self, party: Party, known: &ThreadReport) {
-        let place = |thread: &ThreadReport| thread.waits.as_ref().map(|wait| wait.place);
-        let mut threads = self.waiting_threads(party);
-        threads.retain(|thread| place(thread) != place(known));
-        self.add_waits_of(party, &threads);
     }
 
     fn add_waits_of(&mut self, party: Party, threads: &[&ThreadReport]) {

@@ -21,13 +21,30 @@ impl Timeline {
     /// added before it.
     pub(super) fn add(&mut self, at: Option<Duration>, fact: Fact) {
         self.now = at.unwrap_or(self.now);
-        if Some(self.now) < self.beginning {
-            return;
-        }
         self.focus_on(fact.source.clone());
-        if self.sentences.iter().all(|(_, known)| known.words != fact.words) {
-            self.sentences.push((self.now, fact));
+        self.add_aside(self.now, fact);
+    }
+
+    /// Like `add`, but changes neither the focus nor the place of the next sentence.
+    pub(super) fn add_aside(&mut self, at: Duration, fact: Fact) {
+        let is_same = |known: &Fact| known.words == fact.words && known.event == fact.event;
+        if self.beginning <= Some(at) && !self.steps().any(is_same) {
+            self.sentences.push((at, fact));
         }
+    }
+
+    pub(super) fn steps(&self) -> impl Iterator<Item = &Fact> + Clone {
+        self.sentences.iter().map(|(_, fact)| fact)
+    }
+
+    /// Takes back the suspicion against a line.
+    pub(super) fn acquit(&mut self, line: Option<&str>) {
+        self.lines.retain(|known| Some(known.as_str()) != line);
+    }
+
+    /// The line that is closest to the bug so far.
+    pub(super) fn focus(&self) -> Option<String> {
+        self.lines.last().cloned()
     }
 
     /// Marks a line as the closest to the bug so far.

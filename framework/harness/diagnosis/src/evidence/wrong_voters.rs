@@ -3,7 +3,7 @@
 
 use lab_cluster::AskedFor;
 use lab_messages::{GroupIndex, Party, Rpc};
-use lab_rules::voters::{ServerSet, members};
+use lab_rules::voters::ServerSet;
 use lab_rules::{Act, VotersAnswer, seconds};
 use lab_trace::{ActionKind, Call, ServerAction, Trigger};
 use labapi::SaveChange;
@@ -147,7 +147,6 @@ impl<'a> FailedRun<'a> {
             action.by.group() == Some(group) && action.kind == ActionKind::Accepts(index)
         };
         let Some(start) = self.trace.actions.iter().rfind(is_start) else { return };
-        let Some(history) = self.findings.voters.get(&group) else { return };
         let leader = start.by;
         let name = self.name(start.by);
         if let Some((target, _)) = self.last_target(leader) {
@@ -166,10 +165,6 @@ impl<'a> FailedRun<'a> {
         if let Some(first) = self.calls().find(acknowledges) {
             let text = format!("{name} got acknowledgements of index {index} from {peers:?}");
             self.add_timeless_sentence(leader, text, self.resuming_line(first));
-        }
-        let voters = members(history.at(index));
-        if voters.is_disjoint(&numbers([leader])) {
-            self.advise(J7, "count your own copy of an entry only while you are one of the voters");
         }
     }
 
@@ -206,7 +201,7 @@ impl<'a> FailedRun<'a> {
                 "at {at}, {name} sent the configuration change at index {index} with commit index {commit}; {fact}"
             );
             self.clue(&[rule], Strength::Strong, &text);
-            return self.add_sentence(call.from, call.sent, text, None);
+            return self.add_event(call.from, call.events.sent, text, None);
         }
     }
 

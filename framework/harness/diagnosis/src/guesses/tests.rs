@@ -46,6 +46,13 @@ fn a_proven_rule_is_no_guess_and_gets_the_hint() {
 }
 
 #[test]
+fn a_typical_symptom_gets_the_hint_of_its_rule_only_with_a_second_reason() {
+    let findings = findings(&[], violation(Breach::TWO_LEADERS));
+    let hint = |test| diagnose(&RunError::default(), &findings, test).hint.and_then(|it| it.rule);
+    assert_eq!([hint(CLASSIC), hint(targeting(&["E5"]))], [None, Some("E5".to_owned())]);
+}
+
+#[test]
 fn a_suspect_without_a_reason_is_no_guess() {
     let specific = findings(&[], violation(Breach::TWO_LEADERS));
     assert_eq!(causes(&specific, CLASSIC), (None, None, vec![E5]), "E7 and L5 have no reason");

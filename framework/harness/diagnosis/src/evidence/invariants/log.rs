@@ -59,8 +59,10 @@ impl<'a> FailedRun<'a> {
                 requests.0.entry((call.to, term)).or_default().push(call);
             }
         }
-        if requests.0.is_empty() {
-            // No request has the paper's fields, so the messages prove nothing.
+        let is_unreadable =
+            |call: &Call| call.rpc == Rpc::Other && call.method.to_lowercase().contains("snapshot");
+        if requests.0.is_empty() || self.calls().any(is_unreadable) {
+            // Some of a leader's requests lack the paper's fields, so the messages prove nothing.
             return Vec::new();
         }
         let servers = self.servers(group);

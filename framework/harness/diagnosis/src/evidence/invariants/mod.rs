@@ -23,7 +23,8 @@ use labrt_host::RunErrorKind;
 
 use self::step::{Broken, Damage, Origin};
 use super::acts::RECENTLY;
-use super::failed_run::{FailedRun, Line, Strength};
+use super::failed_run::{FailedRun, Strength};
+use super::steps::Line;
 use crate::link::Harm;
 use crate::rule_id::RuleId::{self, *};
 
