@@ -11,6 +11,8 @@ use crate::text::{Description, Happening, Repeats};
 /// Requests with the same content are one event if less than this time lies between them, in
 /// microseconds.
 const ROUND: u64 = 30_000;
+/// The requests of one broadcast leave within this time, in microseconds.
+const TOGETHER: u64 = 500;
 /// If a server gets the same request at least this many times, the event's text includes the count.
 const OFTEN: u32 = 5;
 /// A message is late after this time, in microseconds. An unreliable network takes up to 27 ms.
@@ -21,14 +23,16 @@ impl<'a> Drawing<'a> {
     pub(crate) fn on_message(&mut self, number: usize, stage: Stage) {
         self.push_link_changes();
         let call = &self.trace.calls[number];
-        let Arrows { sent, answered } = self.arrows[call.original.unwrap_or(number)];
+        let Arrows { sent, answered, .. } = self.arrows[call.original.unwrap_or(number)];
         match stage {
             Stage::RequestSent => self.arrows[number].sent = self.on_request(call),
             Stage::RequestDispatched | Stage::DuplicateDispatched => {
                 self.reaches(sent, self.lane_of(call.to))
             }
             Stage::ReplySent => self.arrows[number].answered = self.on_reply(call, sent),
-            Stage::ReplyDelivered => self.on_reply_delivered(call, answered),
+            Stage::ReplyDelivered => {
+                self.arrows[number].delivered = self.on_reply_delivered(call, answered);
+            }
             Stage::ReplyDropped(Cause::Duplicate) => {}
             // The lane of the server already shows that it is down or cut off.
             Stage::RequestDropped(Cause::Unreachable | Cause::Crashed)
@@ -74,7 +78,13 @@ impl<'a> Drawing<'a> {
         };
         let between_groups = self.is_between_groups(call);
         let detail = call.request.detail();
+        // A request that the report names joins only the requests that leave together with it.
+        let is_apart = self.lanes[from]
+            .round
+            .as_ref()
+            .is_some_and(|round| self.is_named() && self.events[round.place].at + TOGETHER < at);
         if let Some(round) = &mut self.lanes[from].round
+            && !is_apart
             && at < round.until + ROUND
             && self.events[round.place].detail == detail
         {
@@ -139,13 +149,13 @@ impl<'a> Drawing<'a> {
 
     /// Draws the arrival of a reply. The event is quiet unless the reply is late, or has a term
     /// that is new to the caller.
-    fn on_reply_delivered(&mut self, call: &Call, answered: Option<usize>) {
+    fn on_reply_delivered(&mut self, call: &Call, answered: Option<usize>) -> Option<usize> {
         let caller = self.lane_of(call.from);
         if let Some(answered) = answered {
             self.reaches(answered, caller);
         }
         if caller == self.others() {
-            return;
+            return None;
         }
         let place = match self.hears(call) {
             Some((what, kind)) => self.push(caller, what, kind),
@@ -165,6 +175,7 @@ impl<'a> Drawing<'a> {
         let event = &mut self.events[place];
         event.cause = answered;
         event.detail = detail_of_reply(call);
+        Some(place)
     }
 }
 

@@ -3,6 +3,7 @@
 //! A *lane* is a column of the picture. A *place* is an index into `Drawing::events`.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::time::Duration;
 
 use lab_messages::{GroupIndex, Party, ServerId};
 use lab_picture::{Event, FORMAT, Kind, Picture, Standing, micros};
@@ -12,6 +13,7 @@ use lab_trace::{Body, Trace};
 use labapi::State;
 use labrt_host::{RunError, RunErrorKind};
 
+use crate::identifiers::Named;
 use crate::lane::Lane;
 use crate::links::Links;
 use crate::text::{Description, Happening, Repeats};
@@ -28,8 +30,16 @@ pub(crate) struct Drawing<'a> {
     pub(crate) trace: &'a Trace,
     /// The time of the current entry, in microseconds.
     pub(crate) now: u64,
+    /// The same time, exactly.
+    pub(crate) instant: Duration,
     /// The events. Their text is filled in last, by `picture`.
     pub(crate) events: Vec<Event>,
+    /// The numbers of the trace's events and critical sections so far.
+    pub(crate) event_count: usize,
+    pub(crate) section_count: usize,
+    pub(crate) named: Named,
+    /// The last place that the current event of the trace has added or extended.
+    pub(crate) touched: Option<usize>,
     /// The meaning of each event.
     pub(crate) meanings: Vec<Meaning>,
     /// The state of each server, and one more lane for clients and the harness.
@@ -62,6 +72,8 @@ pub(crate) struct Meaning {
 pub(crate) struct Arrows {
     pub(crate) sent: usize,
     pub(crate) answered: Option<usize>,
+    /// The arrival of the answer, until the caller has reacted to it.
+    pub(crate) delivered: Option<usize>,
 }
 
 /// The cuts of single links.
@@ -78,7 +90,12 @@ impl<'a> Drawing<'a> {
         Self {
             trace,
             now: 0,
+            instant: Duration::ZERO,
             events: Vec::new(),
+            event_count: 0,
+            section_count: 0,
+            named: Named::default(),
+            touched: None,
             meanings: Vec::new(),
             lanes: vec![Lane::default(); servers + 1],
             links: trace.groups.iter().map(|members| Links::new(members.len())).collect(),
@@ -137,6 +154,8 @@ impl<'a> Drawing<'a> {
     /// Notes that the event at `place` is the latest activity of `lane`, as of now.
     pub(crate) fn touch(&mut self, lane: usize, place: usize) {
         self.lanes[lane].latest = Some((place, self.now));
+        self.events[place].section_count = self.section_count;
+        self.touched = Some(place);
     }
 
     /// Adds an event for each server whose links have changed.
@@ -179,6 +198,7 @@ impl<'a> Drawing<'a> {
         if let Some(place) = self.lanes[lane].last_event
             && let Some((first, last)) = self.events[place].index
             && last + 1 == index
+            && self.may_join(place)
             && self.meanings[place].description.what == what
         {
             let event = &mut self.events[place];
@@ -210,6 +230,7 @@ impl<'a> Drawing<'a> {
             self.meanings[*place].description == answer
                 && event.cause.map(caller) == Some(caller(cause))
                 && self.now < event.at + REPEATS
+                && self.may_join(*place)
         };
         let may_repeat =
             matches!(answer.what, Happening::Refuses(_)) && !self.lanes[lane].has_new_term();

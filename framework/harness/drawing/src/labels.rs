@@ -13,7 +13,7 @@ const LABELS_MAX: usize = 2_000;
 pub fn labels(trace: &Trace) -> Vec<VariableChange> {
     let names: Vec<_> = trace.groups.iter().flat_map(|members| &members.names).collect();
     let mut labels = Vec::new();
-    for event in draw(trace, None).events {
+    for event in draw(trace, None, None).events {
         let Some(&server) = names.get(event.lane) else { continue };
         let label =
             matches!(event.kind, Kind::Step | Kind::Fault).then_some(("label", event.words));

@@ -9,10 +9,12 @@ mod effects;
 mod events;
 mod extensions;
 mod groups;
+mod identifiers;
 mod journal;
 mod labels;
 mod lane;
 mod links;
+mod named;
 mod states;
 #[cfg(test)]
 mod tests;

@@ -19,7 +19,7 @@ impl Drawing<'_> {
         let Some(history) = &self.trace.states else { return Vec::new() };
         let mut latest = BTreeMap::<usize, Option<&Fields>>::new();
         let mut updates = Vec::new();
-        for (_, section) in history.counting() {
+        for (id, section) in history.counting() {
             let state = &history.states[section.state];
             let Some(server @ Party::Server(_)) = self.trace.party_on(state.machine) else {
                 continue;
@@ -27,6 +27,7 @@ impl Drawing<'_> {
             let name = state.shown_at.map_or(Some("saved state".to_owned()), line_of);
             let update = |at, kind, fields| StateUpdate {
                 at: micros(at),
+                section: id,
                 lane: self.lane_of(server),
                 state: name.clone().unwrap_or_default(),
                 kind,
@@ -57,13 +58,13 @@ impl Drawing<'_> {
                 updates.iter().map(|it| (it.lane, it.state.clone())).collect();
             updates.extend(states.into_iter().map(|(lane, state)| StateUpdate {
                 at: micros(ended),
+                section: history.sections.len().saturating_sub(1),
                 lane,
                 state,
                 kind: UpdateKind::Unknown,
                 ..StateUpdate::default()
             }));
         }
-        updates.sort_by_key(|update| update.at);
         updates
     }
 }

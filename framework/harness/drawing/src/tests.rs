@@ -47,7 +47,7 @@ fn the_clients_keep_the_last_lane_when_a_group_is_added() {
     let timeline = [first, gets(0), delivers(2, 1), second]
         .map(|event| (Duration::ZERO, Entry::Cluster(Box::new(event), None)));
     trace.timeline = Some(timeline.into());
-    let events = super::draw(&trace, None).events;
+    let events = super::draw(&trace, None, None).events;
     assert_eq!([events[0].lane, events[1].lane], [6, 2]);
 }
 

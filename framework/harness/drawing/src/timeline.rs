@@ -3,22 +3,27 @@
 use lab_cluster::{Event, ServerEvent};
 use lab_messages::{Party, ServerId};
 use lab_picture::{Kind, Picture, Standing, micros};
+use lab_report::Failure;
 use lab_rules::Role;
 use lab_trace::{Entry, Trace, line_of};
 use labapi::{SaveChange, Started};
 use labrt_host::{Place, RunError};
 
 use crate::events::Drawing;
+use crate::identifiers::Named;
 use crate::text::Happening;
 use crate::threads::threads;
 
 /// Draws the picture of `trace`, which must have been recorded with a timeline. `failure` is how
-/// the run ended.
-pub fn draw(trace: &Trace, failure: Option<&RunError>) -> Picture {
-    let mut drawing = Drawing::new(trace);
+/// the run ended. Each fact and step of its `report` gets an event.
+pub fn draw(trace: &Trace, failure: Option<&RunError>, report: Option<&Failure>) -> Picture {
+    let mut drawing = Drawing { named: Named::new(report), ..Drawing::new(trace) };
     for (at, entry) in trace.timeline.iter().flatten() {
         drawing.now = micros(*at).max(drawing.now);
+        drawing.instant = *at;
+        drawing.touched = None;
         match entry {
+            Entry::Section(id) => drawing.on_section(*id),
             Entry::Cluster(event, place) => drawing.on_event(event, *place),
             Entry::Message(call, stage) => drawing.on_message(*call, *stage),
             Entry::Journal(entry) => drawing.on_journal(entry),
@@ -26,12 +31,16 @@ pub fn draw(trace: &Trace, failure: Option<&RunError>) -> Picture {
                 drawing.say(drawing.lane_of(*party), line, Kind::Print);
             }
         }
+        if matches!(entry, Entry::Cluster(..) | Entry::Message(..)) {
+            drawing.end_event(Some(entry));
+        }
     }
     // If a violation has already ended the trace, it remains the failure.
     if !trace.is_over
         && let Some(failure) = failure
     {
         drawing.ends(failure);
+        drawing.end_event(None);
     }
     let states = if trace.timeline.is_some() { drawing.state_updates() } else { Vec::new() };
     Picture { threads: failure.map(threads).unwrap_or_default(), states, ..drawing.picture() }
@@ -100,7 +109,7 @@ impl Drawing<'_> {
                 return self.links[id.group.0].set(id.number, to, passes);
             }
             ServerEvent::Tells(state) => return self.state_returned(server, state),
-            ServerEvent::Saves(change) => return self.saved(server, change, source),
+            ServerEvent::Saves(change) => return self.saved(Party::Server(id), change, source),
             ServerEvent::Accepts(Started { index, term }) => {
                 lane.shown.act(Role::Leader, term);
                 return self.add_leader_entries(server, index.saturating_sub(1), &[term]);
@@ -151,15 +160,15 @@ impl Drawing<'_> {
         self.say(server, text, kind);
     }
 
-    fn saved(&mut self, server: usize, change: SaveChange, source: String) {
+    fn saved(&mut self, server: Party, change: SaveChange, source: String) {
         let text = match change {
             SaveChange::RaftState => "saves",
-            SaveChange::Snapshot if self.trace.has_erased_snapshot(self.now) => {
+            SaveChange::Snapshot if self.trace.snapshots.is_erased(server, self.instant) => {
                 "erases its snapshot"
             }
             SaveChange::Snapshot => "saves a snapshot",
         };
-        let place = self.say_aside(server, text, Kind::Quiet);
+        let place = self.say_aside(self.lane_of(server), text, Kind::Quiet);
         self.events[place].source = source;
     }
 }

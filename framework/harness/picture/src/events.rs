@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use lab_report::evidence::{Operation, Shards, Standing};
+use lab_report::{EventId, SectionId};
 use serde::{Deserialize, Serialize};
 
 use crate::shards::Group;
@@ -23,9 +24,6 @@ pub struct Picture {
     /// The same failure as data.
     #[serde(default, skip_serializing_if = "is_default")]
     pub report: Option<lab_report::Failure>,
-    /// A note for the reader, for example that the picture shows another seed.
-    #[serde(default, skip_serializing_if = "is_default")]
-    pub note: String,
     /// How many servers there are.
     pub servers: usize,
     /// The name of the lane after the servers. Empty if there is none.
@@ -53,12 +51,18 @@ pub struct Picture {
     /// The source around each line that an event or a fact names.
     #[serde(default, skip_serializing_if = "is_default")]
     pub code: Vec<lab_report::Excerpt>,
-    /// The real state of the servers, in the order of time.
+    /// The real state of the servers, in the order of their critical sections.
     #[serde(default, skip_serializing_if = "is_default")]
     pub states: Vec<StateUpdate>,
 }
 
 impl Picture {
+    /// Gives the picture the report of its run.
+    pub fn set_failure(&mut self, failure: Option<lab_report::Failure>) {
+        self.failure = failure.as_ref().map_or(String::new(), ToString::to_string);
+        self.report = failure;
+    }
+
     /// The picture as JSON, on one line.
     pub fn to_json(&self) -> String {
         serde_json::to_string(self).expect("strings and numbers are always JSON")
@@ -142,9 +146,15 @@ pub struct Event {
     /// Whether the event is a server's refusal of a request.
     #[serde(default, skip_serializing_if = "is_default")]
     pub is_refusal: bool,
-    /// The text by which the facts of the failure refer to this event: its time, or "crashed".
+    /// The identifiers by which the facts and the trail refer to this event.
     #[serde(default, skip_serializing_if = "is_default")]
-    pub named_as: String,
+    pub ids: Vec<EventId>,
+    /// The critical section that the trail names for this event.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub section: Option<SectionId>,
+    /// The number of critical sections up to this event and its server's reaction to it.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub section_count: usize,
     /// Details, such as the fields of the message.
     #[serde(default, skip_serializing_if = "is_default")]
     pub detail: String,
@@ -154,6 +164,13 @@ pub struct Event {
     /// The changes in this lane.
     #[serde(default, skip_serializing_if = "is_default")]
     pub now: Change,
+}
+
+impl Event {
+    /// Whether a fact or a step of the trail refers to this event.
+    pub fn is_named(&self) -> bool {
+        !self.ids.is_empty() || self.section.is_some()
+    }
 }
 
 /// The kinds of [`Event`].

@@ -12,7 +12,6 @@
 mod check;
 mod columns;
 mod events;
-mod facts;
 mod page;
 mod shards;
 mod shorten;

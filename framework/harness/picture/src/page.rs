@@ -6,13 +6,17 @@ use crate::Picture;
 
 const PAGE: &str = include_str!("../page/page.html");
 const STYLE: &str = include_str!("../page/page.css");
-const SCRIPTS: [&str; 7] = [
+const SCRIPTS: [&str; 11] = [
     include_str!("../page/story.js"),
     include_str!("../page/evidence.js"),
     include_str!("../page/groups.js"),
     include_str!("../page/trail.js"),
     include_str!("../page/state.js"),
     include_str!("../page/voters.js"),
+    include_str!("../page/report.js"),
+    include_str!("../page/lanes.js"),
+    include_str!("../page/moment.js"),
+    include_str!("../page/address.js"),
     include_str!("../page/page.js"),
 ];
 

@@ -51,7 +51,7 @@ impl Picture {
                 || event.now.is_spare.is_some()
                 || event.kind == Kind::Fault
                 || event.between_groups && event.kind == Kind::Step
-                || !event.named_as.is_empty()
+                || event.is_named()
         };
         let mut stays: Vec<bool> = self
             .events
@@ -64,7 +64,7 @@ impl Picture {
             })
             .collect();
         let surplus = stays.iter().filter(|stays| **stays).count().saturating_sub(events_max);
-        let unnamed = stays.iter_mut().zip(&self.events).filter(|(_, it)| it.named_as.is_empty());
+        let unnamed = stays.iter_mut().zip(&self.events).filter(|(_, it)| !it.is_named());
         unnamed.filter(|(stays, _)| **stays).take(surplus).for_each(|(stays, _)| *stays = false);
 
         let mut places = vec![None; count];
@@ -82,7 +82,10 @@ impl Picture {
             }
         }
         let detailed = kept.len().saturating_sub(WITH_DETAIL.min(recent_max));
-        kept[..detailed].iter_mut().for_each(|event| event.detail.clear());
+        kept[..detailed]
+            .iter_mut()
+            .filter(|it| !it.is_named())
+            .for_each(|event| event.detail.clear());
         self.left_out += count - kept.len();
         self.events = kept;
     }

@@ -1,30 +1,25 @@
 //! Keeps the servers' state in a picture small.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
-use crate::{Picture, StateUpdate, UpdateKind};
+use crate::{Event, Picture, StateUpdate, UpdateKind};
 
 /// The states add at most this much JSON to a picture.
 const BYTES_MAX: usize = 1_000_000;
-/// An update belongs to a step of the trail if it is at most this many microseconds away.
-const NEAR: u64 = 2_000;
 
 impl Picture {
     /// Drops the oldest updates until the rest is small enough. Updates that belong to the trail go
     /// last.
     pub(crate) fn shorten_states(&mut self) {
-        let end = self.events.last().map_or(0, |event| event.at + NEAR);
-        self.states.retain(|update| update.at <= end);
-        let trail = self.report.iter().flat_map(|report| &report.trail);
-        let steps: Vec<_> = trail.filter_map(|fact| fact.server.zip(fact.at_us)).collect();
-        let is_of_trail = |update: &StateUpdate| {
-            steps.iter().any(|(lane, at)| *lane == update.lane && at.abs_diff(update.at) <= NEAR)
-        };
-        let all = std::mem::take(&mut self.states);
+        let count = |event: &Event| event.section_count.max(event.section.map_or(0, |it| it + 1));
+        let end = self.events.iter().map(count).max().unwrap_or(0);
+        let mut all = std::mem::take(&mut self.states);
+        all.retain(|update| update.section < end);
+        let named: BTreeSet<_> = self.events.iter().flat_map(|it| updates_at(it, &all)).collect();
         let mut recent = all.len();
         loop {
             let first = all.len() - recent;
-            self.states = keep(&all, |place| first <= place || is_of_trail(&all[place]));
+            self.states = keep(&all, |place| first <= place || named.contains(&place));
             if size(&self.states) <= BYTES_MAX {
                 return;
             }
@@ -34,6 +29,18 @@ impl Picture {
             recent = recent * 2 / 3;
         }
     }
+}
+
+/// The indexes of the updates that show the state at a step of the trail: those of its section, and the
+/// last one of each other state of its server.
+fn updates_at(event: &Event, all: &[StateUpdate]) -> Vec<usize> {
+    let Some(section) = event.section else { return Vec::new() };
+    let mut states = BTreeSet::new();
+    let is_needed = |place: &usize| {
+        let update = &all[*place];
+        update.lane == event.lane && (states.insert(&update.state) || update.section == section)
+    };
+    (0..all.partition_point(|update| update.section <= section)).rev().filter(is_needed).collect()
 }
 
 fn size(updates: &[StateUpdate]) -> usize {
@@ -80,10 +87,7 @@ fn keep(all: &[StateUpdate], stays: impl Fn(usize) -> bool) -> Vec<StateUpdate> 
 
 #[cfg(test)]
 mod tests {
-    use lab_report::{Fact, Failure};
-
     use super::*;
-    use crate::Event;
 
     const SECOND: u64 = 1_000_000;
 
@@ -92,17 +96,17 @@ mod tests {
     fn shortened(count: u64) -> Vec<StateUpdate> {
         let update = |number: u64| StateUpdate {
             at: number * SECOND,
+            section: number as usize,
             fields: vec![
                 ("count".to_owned(), number.to_string()),
                 ("text".to_owned(), "<".repeat(99)),
             ],
             ..StateUpdate::default()
         };
-        let step = Fact { server: Some(0), at_us: Some(5 * SECOND), ..Fact::default() };
+        let step = Event { section: Some(5), ..Event::default() };
         let mut picture = Picture {
             states: (0..count).map(update).collect(),
-            events: vec![Event { at: count * SECOND, ..Event::default() }],
-            report: Some(Failure { trail: vec![step], ..Failure::default() }),
+            events: vec![step, Event { section_count: count as usize, ..Event::default() }],
             ..Picture::default()
         };
         picture.shorten_states();

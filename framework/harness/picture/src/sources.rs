@@ -13,6 +13,10 @@ impl Picture {
     /// Adds the source of each line that a thread, a fact or an event names. `read` returns a
     /// file of the project, by its path from the project's root.
     pub fn add_sources(&mut self, read: impl Fn(&str) -> Option<String>) {
+        if let Some(mut report) = self.report.take_if(|report| report.code.is_empty()) {
+            report.quote(&read);
+            self.set_failure(Some(report));
+        }
         let places =
             self.threads.iter_mut().flat_map(|it| it.holds.iter_mut().chain(&mut it.waits_at));
         for place in places {

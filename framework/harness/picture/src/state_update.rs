@@ -8,6 +8,8 @@ use serde::{Deserialize, Serialize};
 pub struct StateUpdate {
     /// The time.
     pub at: u64,
+    /// The critical section that it belongs to.
+    pub section: lab_report::SectionId,
     /// The lane of the server.
     pub lane: usize,
     /// The name of the state. A server may have several, such as its Raft's and its service's.

@@ -3,9 +3,8 @@
 
 use std::fs;
 use std::path::Path;
-use std::time::Duration;
 
-use lab_cluster::{Trial, cpu_time};
+use lab_cluster::Trial;
 use lab_picture::{Event, Fit, History, Kind, Picture};
 use lab_rules::Breach;
 use lab_trace::{Purpose, Recorder};
@@ -15,9 +14,6 @@ use crate::folders::read_source;
 use crate::repetition;
 use crate::test_run::TestRun;
 use crate::trial::Runner;
-
-/// If a trace has more events, the battery looks for a shorter one with the same failure.
-const READABLE: usize = 400;
 
 /// Writes the picture to `file`, unless the run has more than `steps_max` steps. Returns its path, or the
 /// reason why there is none.
@@ -34,31 +30,13 @@ pub(crate) fn write(runner: &Runner<'_>, failed: &TestRun, steps_max: u64, file:
     let Some(mut picture) = record(runner, failed) else {
         return repetition::no_picture();
     };
-    let mut which_seed = String::new();
-    let count = |picture: &Picture| picture.events.len() + picture.left_out;
-    // The failure of a randomized test is shrunk already.
-    if count(&picture) > READABLE
-        && !runner.test.is_random()
-        && let Some(run) = find_shorter(runner, failed)
-        && let Some(shorter) = record(runner, &run)
-        && count(&shorter) < count(&picture) / 2
-    {
-        let seed = run.trial.seed;
-        let note = format!(
-            "this is seed {seed}, which fails in the same way in {} events; the failed run has {}",
-            count(&shorter),
-            count(&picture)
-        );
-        which_seed = format!(", of seed {seed}, whose failure is shorter");
-        picture = Picture { note, ..shorter };
-    }
     picture.add_sources(read_source);
     let written = file
         .parent()
         .map_or(Ok(()), fs::create_dir_all)
         .and_then(|()| fs::write(file, lab_picture::page(&picture)));
     match written {
-        Ok(()) => file.display().to_string() + &which_seed,
+        Ok(()) => file.display().to_string(),
         Err(error) => format!("none: {} cannot be written: {error}", file.display()),
     }
 }
@@ -104,37 +82,6 @@ fn record_again(runner: &Runner<'_>, run: &TestRun) -> (TestRun, Picture) {
     (again, picture)
 }
 
-/// The limits for the search for a shorter failure.
-const CPU_MAX: Duration = Duration::from_millis(250);
-const SEEDS_MAX: u64 = 40;
-const STEPS_MAX: u64 = 300_000;
-
-/// Tries the next few seeds, and returns the shortest run that fails like `failed` in less than
-/// half as many steps.
-fn find_shorter(runner: &Runner<'_>, failed: &TestRun) -> Option<TestRun> {
-    let spent = |since: Duration| cpu_time().saturating_sub(since);
-    let began = cpu_time();
-    let mut longest = Duration::ZERO;
-    let mut best: Option<TestRun> = None;
-    for seed in (1..=SEEDS_MAX).map(|number| failed.trial.seed.wrapping_add(number)) {
-        if spent(began) + longest > CPU_MAX {
-            break;
-        }
-        let before = cpu_time();
-        let steps_max = best.as_ref().map_or(STEPS_MAX.min(failed.steps / 2), |best| best.steps);
-        // A longer trial is of no use, so it ends at that limit.
-        let mut config = runner.config.clone();
-        config.limits.steps = steps_max;
-        let trial = Trial { on_minor: failed.trial.on_minor, ..Trial::new(seed) };
-        let run = Runner { config: &config, ..*runner }.run_extra_trial(trial);
-        longest = longest.max(spent(before));
-        if run.fails_like(failed) && run.steps < steps_max {
-            best = Some(run);
-        }
-    }
-    best
-}
-
 /// Repeats the failed trial with a recorder. `None` if it did not take the same steps.
 fn record(runner: &Runner<'_>, failed: &TestRun) -> Option<Picture> {
     if let Some(drawn) = &failed.drawn {
@@ -158,13 +105,13 @@ fn with_failure(drawn: Picture, run: &TestRun) -> Picture {
         picture.threads.clear();
         picture.history = Some(history);
     }
-    picture.explain(run.failure().cloned());
+    picture.set_failure(run.failure().cloned());
     picture.shorten();
     picture
 }
 
 /// Ends the picture at the return of the operation that cannot be linearized. The checker runs only
-/// after the test, and the later events do not matter.
+/// after the test, and a later event matters only if the trail names it.
 fn end_with_the_operation(picture: &mut Picture, history: &History) {
     let Some(wrong) = history.operations.iter().find(|it| it.fits == Fit::Nowhere) else { return };
     let Some(returned_at) = wrong.to else { return };
@@ -173,14 +120,17 @@ fn end_with_the_operation(picture: &mut Picture, history: &History) {
     };
     let until = picture.events.iter().rposition(|event| event.at <= returned_at && is_it(event));
     let Some(place) = until else { return };
-    picture.events.truncate(place + 1);
+    let is_named = |event: &Event| event.is_named() && event.kind != Kind::Failure;
+    let last = picture.events.iter().rposition(is_named).unwrap_or(place).max(place);
+    picture.events.truncate(last + 1);
     picture.events.push(Event {
-        at: returned_at,
+        at: returned_at.max(picture.events[last].at),
         lane: picture.servers,
         words: format!("client {}: {} fits into no order", wrong.client, wrong.words),
         kind: Kind::Failure,
         client: Some(wrong.client),
         cause: Some(place),
+        section_count: picture.events[last].section_count,
         ..Event::default()
     });
 }

@@ -7,7 +7,7 @@ use std::sync::Arc;
 use lab_cluster::Trial;
 use lab_drawing::draw;
 use lab_picture::Picture;
-use lab_trace::{Purpose, Recorder, Selection, Trace};
+use lab_trace::{Purpose, Recorder, Selection, StateHistory, Trace};
 use labrt_host::Clock;
 
 use crate::test_run::TestRun;
@@ -19,6 +19,9 @@ const STEPS_MAX: u64 = 10_000_000;
 /// A longer run is replayed without the servers' state: even the list of its critical sections
 /// could need 100 MB.
 pub(crate) const STEPS_WITH_STATE_MAX: u64 = 3_000_000;
+
+/// The most replays that narrow the search for a critical section. Each divides a gap by dozens.
+const SEARCHES_MAX: usize = 4;
 
 /// Ends a recorder even after a panic, so that it stops capturing the output of this process.
 struct EndOnDrop<'a>(&'a Recorder);
@@ -67,8 +70,7 @@ impl Runner<'_> {
         }
     }
 
-    /// Repeats the trial that decided the verdict of `run`. For a failure, it also records the
-    /// servers' state.
+    /// Repeats the trial that decided the verdict of `run`. It also records the servers' state.
     pub(crate) fn replay(&self, run: &TestRun, purpose: Purpose) -> (TestRun, Picture) {
         let without_state = |gap: Option<&str>| {
             let (mut again, picture) = self.record_trial(run.trial.clone(), Recorder::new(purpose));
@@ -77,7 +79,7 @@ impl Runner<'_> {
             }
             (again, picture)
         };
-        if !run.verdict().is_failure() || self.config.clock != Clock::Virtual {
+        if !run.verdict().counts() || self.config.clock != Clock::Virtual {
             return without_state(None);
         }
         if self.settings.omits_state {
@@ -101,15 +103,22 @@ impl Runner<'_> {
             Some(self.record_trial(run.trial.clone(), recorder))
                 .filter(|(again, _)| again.trial_hash == run.trial_hash)
         };
-        let record_planned = |plan: &Option<Selection>| {
-            let (again, picture) = record(plan.clone()?)?;
-            Some((TestRun { state_to_record: plan.clone(), ..again }, picture))
+        let planned = |plan: Selection| {
+            let (again, picture) = record(plan.clone())?;
+            let next = again.state_to_record.clone().filter(|_| again.is_searching);
+            Some(((TestRun { state_to_record: Some(plan), ..again }, picture), next))
         };
         // An earlier replay for the trail may already have selected the state to record.
-        record_planned(&run.state_to_record).or_else(|| {
-            let first = record(Selection::Beginning)?;
-            record_planned(&first.0.state_to_record).or(Some(first))
-        })
+        if let Some((recorded, _)) = run.state_to_record.clone().and_then(planned) {
+            return Some(recorded);
+        }
+        let mut best = record(Selection::Beginning)?;
+        let mut plan = best.0.state_to_record.clone();
+        for _ in 0..SEARCHES_MAX {
+            let Some(narrower) = plan.and_then(planned) else { break };
+            (best, plan) = narrower;
+        }
+        Some(best)
     }
 
     /// Runs one trial with a recorder. Its trail and its picture come from the same trace.
@@ -122,8 +131,14 @@ impl Runner<'_> {
             let passed = self.trace_of(passing, Purpose::Trail);
             trace.timeouts_if_passed = passed.is_whole().then_some(passed.threads.timeouts);
         }
-        let picture = draw(&trace, execution.outcome.result.as_ref().err());
-        (self.judge(execution, Some(&trace)), picture)
+        let error = execution.outcome.result.as_ref().err().cloned();
+        let mut run = self.judge(execution, Some(&trace));
+        if error.is_none() {
+            // The picture of a pass opens at its end.
+            run.state_to_record = trace.states.as_ref().and_then(StateHistory::plan_for_end);
+        }
+        let picture = draw(&trace, error.as_ref(), run.failure());
+        (run, picture)
     }
 
     /// Runs one trial only for its trace.

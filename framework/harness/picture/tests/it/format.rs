@@ -34,6 +34,9 @@ fn whole() -> Picture {
         source: "a.rs:1".to_owned(),
         now,
         between_groups: true,
+        ids: vec![1],
+        section: Some(1),
+        section_count: 1,
         ..Event::default()
     };
     let place = Place { line: "a.rs:1".to_owned(), source: "lock()".to_owned() };
@@ -47,7 +50,6 @@ fn whole() -> Picture {
     let operation = Operation { fits: Fit::Place(1), ..Operation::default() };
     Picture {
         format: FORMAT,
-        note: "note".to_owned(),
         left_out: 1,
         code: vec![Default::default()],
         events: vec![event],

@@ -1,7 +1,6 @@
 //! The tests of pictures, in one binary.
 
 mod check;
-mod facts;
 mod format;
 mod groups;
 mod page;

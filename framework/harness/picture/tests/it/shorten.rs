@@ -19,8 +19,8 @@ fn old_events_are_removed_and_their_changes_stay() {
     ];
     events[3].cause = Some(2);
     events.extend((0..10_000).map(|n| event(5_000_000 + n, "ok", Change::default())));
-    // The failure's text refers to the vote by its time, so the vote must stay.
-    events[2].named_as = "3.000 s".to_owned();
+    // The failure's text refers to the vote, so the vote must stay.
+    events[2].ids = vec![7];
     let mut picture = Picture { servers: 1, events, ..Picture::default() };
     picture.shorten();
 
