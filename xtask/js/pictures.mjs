@@ -12,8 +12,8 @@ import { lengthen } from "./pictures/lengthen.mjs";
 const USAGE = `usage: node xtask/js/pictures.mjs [--shots FOLDER] [--events COUNT] PAGE.html...
   --shots FOLDER  write a screenshot of each page
   --events COUNT  open each page with this many events, to measure how long that takes`;
-/** The room for a page in a window of 1280 by 800 pixels. */
-const LAPTOP = { width: 1280, height: 713 };
+/** The room for a page in a window of 1366 by 768 pixels. */
+const LAPTOP = { width: 1366, height: 650 };
 
 /** @returns {{files: string[], shots?: string, eventCount?: number}} */
 function readArguments() {

@@ -4,6 +4,7 @@
 /* global ROW, laneNames, picture, shown, chosen, failure, whole */
 
 import { errors } from "playwright-core";
+import { checkReport } from "./report.mjs";
 
 /** @import { Locator, Page } from "playwright-core" */
 /** @import { FirstPaint } from "./first-paint.mjs" */
@@ -16,6 +17,7 @@ import { errors } from "playwright-core";
 export async function* findProblems(page, firstPaint) {
   yield* checkFirstScreen(page, firstPaint);
   yield* checkEvidence(page);
+  yield* checkReport(page);
   yield* checkStates(page);
   yield* checkFilters(page);
   yield* checkNavigation(page);
@@ -30,7 +32,13 @@ async function* checkFirstScreen(page, { eventCount }) {
   if (room < eventCount) yield `the page draws ${eventCount} events before it shows the failure, but two screens have room for ${room}`;
   if (!await isOnScreen(page.locator("h1"))) yield "the headline is not on the screen";
 
-  const opensAtFailure = await page.evaluate(() => chosen === failure);
+  for (const line of await page.locator("header p").all()) {
+    if (!await isOnScreen(line)) yield `this is not on the screen: ${await line.textContent()}`;
+  }
+  const share = await page.locator("#story").evaluate(story => story.clientWidth * story.clientHeight / (innerWidth * innerHeight));
+  if (share < 0.5) yield `the diagram has only ${Math.round(100 * share)} % of the window`;
+
+  const opensAtFailure = await page.evaluate(() => chosen.kind === "failure");
   const opening = page.locator(opensAtFailure ? ".event.failure" : "[aria-current]").first();
   if (!await isOnScreen(opening)) yield "the failure or its evidence is not on the screen";
 
@@ -43,7 +51,7 @@ async function* checkEvidence(page) {
   const parts = await page.evaluate(() => [
     { name: "threads in the graph", selector: ".threads li", expected: picture.threads?.length },
     { name: "operations that fit nowhere", selector: ".history .nowhere", expected: picture.history ? 1 : 0 },
-    { name: "earlier violations", selector: "#failure > details:not(.source)", expected: picture.report?.earlier?.filter(it => it.facts?.length).length },
+    { name: "earlier violations", selector: "#report > details:has(.facts)", expected: picture.report?.earlier?.filter(it => it.facts?.length).length },
     { name: "groups that can be opened", selector: ".opens", expected: picture.columns?.length },
     { name: "steps of the shard's path", selector: ".shards li", expected: picture.shards?.path?.steps.length },
   ]);
@@ -66,7 +74,9 @@ async function* checkStates(page) {
   const time = (await field.getAttribute("title"))?.match(/\d+\.\d+ s/)?.[0] ?? "no time";
   const opening = page.url();
   await field.click();
-  if (!(await page.locator("#states h2").innerText()).includes(time)) yield `a click on ${name} does not lead to ${time}`;
+  if (!await isOnScreen(page.locator("#states .changed").first())) yield `after a click on ${name}, its change is out of sight`;
+  await page.reload();
+  if (!(await page.locator("#moment h2").first().innerText()).includes(time)) yield `a click on ${name} and a reload do not lead to ${time}`;
   const changed = await page.locator("#states .changed th").allInnerTexts();
   if (!changed.includes(name)) yield `a click on ${name} highlights only: ${changed.join(", ")}`;
   await page.goto(opening);
@@ -90,7 +100,9 @@ async function* checkFilters(page) {
     if (count !== expected) yield `${name}: the page shows ${count} events, not ${expected}`;
   };
 
+  const height = async () => Math.round((await page.locator("#story [aria-current]").boundingBox())?.y ?? NaN);
   await form.getByLabel("every message").check();
+  if (!await isOnScreen(page.locator("#story [aria-current]"))) yield `every message: the selected event has moved to ${await height()}`;
   yield* showsCount("every message", await page.evaluate(() => picture.events.length));
   await form.getByLabel("every message").uncheck();
   yield* showsCount("every message, undone", usualCount);
@@ -144,7 +156,7 @@ async function* checkNavigation(page) {
   if (previous.place === opening.place && await page.evaluate(() => 1 < shown.length)) yield "key p chooses nothing";
 
   await page.keyboard.press("f");
-  if ((await selection()).kind !== "failure") yield "key f does not lead to the failure";
+  if (await page.evaluate(() => chosen !== failure)) yield "key f does not lead to the failure";
 
   await page.goto(previous.link);
   try {
@@ -162,7 +174,7 @@ async function* checkNavigation(page) {
  */
 async function filteredEvents(page) {
   // Playwright transfers one string much faster than thousands of objects.
-  return JSON.parse(await page.evaluate(() => JSON.stringify(shown.filter(event => event.kind !== "failure" && !event.isFact))));
+  return JSON.parse(await page.evaluate(() => JSON.stringify(shown.filter(event => event.kind !== "failure" && !event.isFact && event !== chosen))));
 }
 
 /**

@@ -4,7 +4,12 @@ declare const laneNames: string[];
 declare const shown: PictureEvent[];
 declare const chosen: PictureEvent;
 declare const failure: PictureEvent;
-declare const whole: { states?: unknown[] };
+declare const whole: {
+  events: PictureEvent[];
+  servers: number;
+  states?: unknown[];
+  report?: { trail?: TrailStep[]; code?: { place: string; lines: string[] }[] };
+};
 declare const picture: {
   events: PictureEvent[];
   threads?: unknown[];
@@ -24,6 +29,16 @@ interface PictureEvent {
   client?: number;
   index?: [first: number, last: number];
   isFact?: boolean;
+  ids?: number[];
+  section?: number;
+}
+
+interface TrailStep {
+  words: string;
+  event?: number;
+  section?: number;
+  server?: number;
+  changes?: { name: string; before: string; after: string }[];
 }
 
 interface Window {

@@ -38,8 +38,8 @@ function repeat(events, count) {
     const round = Math.floor(place / events.length);
     const event = events[place % events.length];
     const cause = event.cause === undefined ? undefined : event.cause + round * events.length;
-    // Drop `named_as`, which marks evidence. With repeated evidence the page would fold its
+    // Drop the identifiers, which mark evidence. With repeated evidence the page would fold its
     // timeline, and then even a page that draws everything first would be fast.
-    return { ...event, named_as: undefined, cause, at: event.at + round * duration };
+    return { ...event, ids: undefined, section: undefined, cause, at: event.at + round * duration };
   });
 }

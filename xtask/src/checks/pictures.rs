@@ -49,8 +49,9 @@ pub(crate) fn samples(sh: &Shell) -> Result<()> {
     Args { names, events: Some(40_000), shots: None }.run(sh)
 }
 
-pub(crate) fn every_fifth_mutant(sh: &Shell) -> Result<()> {
-    let sample = mutants::names(sh, &[])?.into_iter().skip(4).step_by(5);
+pub(crate) fn every_mutant(sh: &Shell) -> Result<()> {
+    let mut names = mutants::names(sh, &[])?;
     // G4a has no picture, because its endless loop ends the process.
-    Args { names: sample.filter(|name| name != "G4a").collect(), ..Args::default() }.run(sh)
+    names.retain(|name| name != "G4a");
+    Args { names, ..Args::default() }.run(sh)
 }

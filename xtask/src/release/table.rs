@@ -54,7 +54,7 @@ pub(super) const STEPS: &[Step] = &[
     check("grader::overload", "overload may leave runs inconclusive, but fails none", |sh| {
         stress(sh, "2A --clock real --runs 300 --jobs 300", &[0, 2]).map(drop)
     }),
-    check("pictures", "every fifth mutant's picture, in Chromium", pictures::every_fifth_mutant),
+    check("pictures", "every mutant's picture, in Chromium", pictures::every_mutant),
     measure("correct::lab1", "the reference, with 1,000 seeds", reference_in_lab1),
     measure("correct::soak", "correct solutions, with 80 seeds of the R parts", |sh, figures| {
         python::run(sh, "soak", ["2R", "3R", "4R", "--runs", "80"], figures)

@@ -28,7 +28,10 @@ fn the_report_has_a_link_to_the_page_of_the_grader() {
         "the page shows the text and does not execute it: {page}"
     );
     let report = lab.read("ann/report.md");
-    assert!(report.contains("\n[What the servers did](pictures/2A-passes.html)\n"), "{report}");
+    assert!(
+        report.contains("\n[The picture: what the servers did](pictures/2A-passes.html)\n"),
+        "{report}"
+    );
     let case = &lab.json("ann/results.json")["tests"][0];
     assert_eq!(case["output_format"], "ansi", "{case}");
     assert!(case["output"].as_str().is_some_and(|text| text.contains("server 2")), "{case}");

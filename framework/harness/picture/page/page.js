@@ -6,6 +6,7 @@ const whole = JSON.parse(document.getElementById("picture").textContent);
 const picture = inColumns(whole, openGroups());
 const failure = picture.events.findLast(event => event.kind === "failure") ?? picture.events.at(-1);
 const story = document.getElementById("story");
+const report = document.getElementById("report"), panel = document.getElementById("moment");
 const form = document.getElementById("filters");
 
 const TIME_WIDTH = 74, ROW = 22, TOP = 34, GAP = 16;
@@ -23,11 +24,11 @@ const laneCount = picture.servers + (picture.events.some(event => event.lane ===
 const lanesWide = laneCount - 1 + LAST_LANES[laneCount === picture.servers ? "servers" : "others"];
 
 /** The event that broke the rule, if there is one. */
-const guilty = picture.events[failure.cause];
+const guilty = failure.kind === "failure" ? picture.events[failure.cause] : undefined;
 /** The reader sees these events next to the failure: what broke the rule, and what the facts are about. */
 const matters = event => event === guilty || event.isFact;
 
-let shown = [], chosen = null, linesDrawn = LINES_MAX, isFolded = true, laneWidth = 150, storyHeight = 400;
+let shown = [], chosen = null, chosenChange, linesDrawn = LINES_MAX, isFolded = true, laneWidth = 150, storyHeight = 400;
 /** The lines of the story, the line of each event, and the buttons of the lines that are filled. */
 let placed = [], lineOf = new Map(), buttons = new Map(), laterFill = 0;
 
@@ -53,39 +54,6 @@ function draw(name, attributes, parent) {
   return element;
 }
 
-// The failure.
-
-function drawFailure() {
-  const {test = "", outcome = "", symptom = "", broken, hint, replay = "", facts: all = [], trail = [], guesses = [], earlier = [], origin} = picture.report ?? {};
-  // Threads and operations are drawn below.
-  const facts = all.slice(0, picture.shards ? 2 : picture.history ? 4 : picture.threads ? 2 : 5);
-  const verdict = outcome.replace("_", " ").toUpperCase();
-  const copy = make("button", {type: "button", onclick: () => {
-    navigator.clipboard.writeText(replay);
-    copy.textContent = "copied";
-  }}, "copy");
-  document.getElementById("failure").append(
-    make("h1", {}, `${test} `, make("b", {}, verdict), ` ${symptom}${broken ? ` (rule ${broken.id})` : ""}`),
-    make("ul", {class: "facts"}, ...facts.map(fact => make("li", {}, ...linked(fact)))),
-    ...earlier.map(violation => drawEarlier(violation, origin)),
-    ...(trail.length ? [drawTrail(trail, whole.code ?? [], linked)] : []),
-    ...all.filter(fact => fact.source).slice(0, 1).map(fact => drawSource(whole.code ?? [], fact.source, false)),
-    ...guesses.slice(0, 1).filter(guess => guess.reason).map(guess => make("p", {}, make("b", {}, `look at ${guess.id} `), `because ${guess.reason}`)),
-    ...(picture.note ? [make("p", {}, make("b", {}, "note "), picture.note)] : []),
-    ...(hint ? [make("p", {}, make("b", {}, `hint ${hint.rule ?? ""} `), hint.words)] : []),
-    make("p", {}, make("b", {}, "replay "), make("code", {}, replay), " ", copy),
-  );
-}
-
-/** A fact, in which each time and each crash is a link to its event. */
-function linked(fact) {
-  return withEvents(picture, fact).map(event => {
-    if (typeof event === "string") return event;
-    event.isFact = true;
-    return make("a", {href: "#", onclick: click => { click.preventDefault(); choose(event, true); }}, event.named_as);
-  });
-}
-
 // The story.
 
 function filters() {
@@ -97,11 +65,12 @@ function filters() {
 
 function drawStory() {
   const wanted = filters();
-  shown = picture.events.filter(event => isShown(event, wanted));
+  shown = picture.events.filter(event => event === chosen || isShown(event, wanted));
   const lines = inLines(shown, event => ((event.words.length + (endOf(event) ? 14 : 0)) * LETTER + 28) / laneWidth);
-  const folded = isFolded ? fold(lines, matters, Math.max(5, Math.floor(storyHeight / (ROW + 5)) - 4)) : lines;
+  const folded = isFolded ? fold(lines, event => event === chosen || matters(event), Math.max(5, Math.floor(storyHeight / (ROW + 5)) - 4)) : lines;
   const width = TIME_WIDTH + lanesWide * laneWidth;
-  placed = folded.slice(-linesDrawn);
+  const chosenLine = folded.findIndex(line => line.events.includes(chosen));
+  placed = folded.slice(Math.max(0, Math.min(folded.length - linesDrawn, chosenLine - 10)));
   lineOf = new Map();
   buttons = new Map();
   let y = TOP;
@@ -119,7 +88,11 @@ function drawStory() {
   svg.setAttribute("width", width);
   svg.setAttribute("height", y + 8);
   svg.setAttribute("aria-hidden", "true");
-  drawLanes(svg, placed, y + 4);
+  const first = Math.min(...placed.slice(0, 10).flatMap(line => line.events.map(event => event.place)));
+  const later = picture.events.slice(first), middle = event => lineOf.has(event) ? event.y + ROW / 2 - 1 : undefined;
+  for (let lane = 0; lane < picture.servers; lane++) {
+    drawLane(svg, laneAt(lane), {y: TOP - 8, state: stateAt(picture, first - 1, lane)}, stopsOf(later, lane, middle, ROW), y + 4);
+  }
   drawArrows(svg, placed);
   const heads = laneNames.slice(0, laneCount).map((name, lane) => at(make("b", {class: "lane"}, picture.columns?.[lane] ? drawColumnHead(picture.columns[lane]) : name), laneAt(lane) - 6, 0));
   const head = make("div", {class: "lanes"}, ...heads);
@@ -148,9 +121,11 @@ function fillAround(y) {
   laterFill = requestAnimationFrame(() => setTimeout(() => fill(placed)));
 }
 
-/** Draws the story again, and shows the same part of it. */
+/** Draws the story again, and keeps the selected event at its place on the screen. */
 function redraw() {
+  const offset = chosen.y - story.scrollTop;
   drawStory();
+  story.scrollTop = chosen.y - offset;
   fillAround(story.scrollTop + storyHeight / 2);
 }
 
@@ -191,48 +166,6 @@ function drawEvent(line, event) {
   return at(words, laneAt(event.lane) + 9, event.y);
 }
 
-/** The colour of a lane shows the term, and its width the role. Pale means cut off, and dots mean crashed. */
-function drawLanes(svg, drawn, bottom) {
-  // Hidden events change the lanes, too.
-  const passed = line => laneNames.flatMap((_, lane) => {
-    const last = (line.hidden ?? []).flatMap(hidden => hidden.events).findLast(event => event.lane === lane);
-    return last ? [{...last, y: line.y, isHidden: true}] : [];
-  });
-  const events = drawn.flatMap(line => [...line.events, ...passed(line)]).sort((a, b) => a.place - b.place);
-  const before = (events[0]?.place ?? 0) - 1;
-  laneNames.slice(0, picture.servers).forEach((_, lane) => {
-    let state = stateAt(picture, before, lane);
-    const x = laneAt(lane);
-    let from = TOP - 8;
-    const piece = to => {
-      const width = {leader: 9, candidate: 6, follower: 3}[state.role];
-      if (state.standing === "crashed") draw("line", {x1: x, x2: x, y1: from, y2: to, class: "crashed"}, svg);
-      else if (state.is_spare) draw("rect", {x: x - width / 2 - 1, y: from, width: width + 2, height: Math.max(0, to - from), fill: "none", stroke: color(state.term), opacity: .6}, svg);
-      else draw("rect", {x: x - width / 2, y: from, width, height: Math.max(0, to - from), fill: color(state.term), opacity: state.standing === "cut_off" ? .3 : 1}, svg);
-    };
-    const marks = [];
-    for (const event of events.filter(event => event.lane === lane && event.kind !== "failure")) {
-      const after = event.after, middle = event.y + ROW / 2 - 1;
-      if (["role", "term", "standing", "is_spare"].some(field => after[field] !== state[field])) {
-        piece(middle);
-        from = middle;
-      }
-      if (!event.isHidden || after.term !== state.term) marks.push([middle, after.term !== state.term ? after.term : null, event]);
-      state = after;
-    }
-    piece(bottom);
-    for (const [y, term, event] of marks) {
-      if (term === null) draw("circle", {cx: x, cy: y, r: 3.5, fill: event.kind === "fault" ? "var(--bad)" : color(event.after.term)}, svg);
-      else {
-        // A long number reaches to the left, because the words are on the right.
-        const width = 11 + 7 * `${term}`.length, left = Math.min(x - width / 2, x + 9 - width);
-        draw("rect", {x: left, y: y - 8, width, height: 16, rx: 5, fill: color(term)}, svg);
-        draw("text", {x: left + width / 2, y: y + 4, "text-anchor": "middle", class: "term"}, svg).textContent = term;
-      }
-    }
-  });
-}
-
 /** An arrow from each message to its effect. */
 function drawArrows(svg, drawn) {
   for (const event of drawn.flatMap(line => line.events)) {
@@ -248,10 +181,16 @@ function drawArrows(svg, drawn) {
 
 // The selected moment.
 
-function choose(event, isToBeSeen = false) {
+function choose(event, isToBeSeen = false, change = undefined) {
   chosen = event;
-  if (!lineOf.has(event)) { linesDrawn = Infinity; isFolded = false; drawStory(); }
-  drawMoment();
+  chosenChange = change;
+  if (!lineOf.has(event)) drawStory();
+  const select = selection => choose(selection.event, true, selection.change);
+  const view = {whole, picture, laneNames, visible: new Set(shown.map(event => event.place)), select};
+  panel.replaceChildren(...drawMoment(view, {event, change}));
+  panel.scrollTop = 0;
+  if (change) panel.querySelector(".changed")?.scrollIntoView({block: "nearest"});
+  for (const link of report.querySelectorAll("[data-place]")) link.classList.toggle("current", +link.dataset.place === event.place);
   if (isToBeSeen) fillAround(event.y); else mark();
   if (isToBeSeen) buttons.get(event)?.scrollIntoView({block: "center"});
   remember();
@@ -264,30 +203,6 @@ function mark() {
   if (before) before.tabIndex = -1;
   now?.setAttribute("aria-current", "true");
   if (now) now.tabIndex = 0;
-}
-
-function drawMoment() {
-  const servers = momentAt(whole, chosen.place), cause = picture.events[chosen.cause];
-  const isFailure = chosen === failure;
-  const state = make("section", {}, make("h2", {}, `Servers at ${seconds(chosen.at)}${isFailure ? ", when the run failed" : ""}`), whole.groups ? drawGroupLogs(whole, servers, picture.columns[chosen.lane]?.group, indexOf(chosen)) : drawLogs(servers, indexOf(chosen)));
-  const parts = [make("h2", {}, isFailure ? "The failure" : laneNames[chosen.lane]), make("p", {}, chosen.words, endOf(chosen) ? `, from ${timeOf(chosen)}` : "")];
-  if (chosen.detail) parts.push(make("pre", {}, chosen.detail));
-  if (chosen.source) parts.push(drawSource(whole.code ?? [], chosen.source, true));
-  if (cause) {
-    parts.push(make("p", {}, isFailure ? "it shows in  " : "because of ", make("button", {type: "button", onclick: () => choose(cause, true)}, `${laneNames[cause.lane]}: ${cause.words}`)));
-    if (cause.detail) parts.push(make("pre", {}, cause.detail));
-    if (cause.source) parts.push(drawSource(whole.code ?? [], cause.source, isFailure));
-  }
-  const text = make("details", {}, make("summary", {}, "the whole text of the failure"), make("pre", {}, picture.failure));
-  const [real, others] = drawStates(whole, chosen.place, new Set(shown.map(event => event.place)), servers, place => choose(picture.events[place], true));
-  const inferred = whole.is_without_raft ? "" : state;
-  const sections = [drawWatched(whole, chosen.place), make("section", {}, ...parts, text)];
-  document.getElementById("moment").replaceChildren(drawVoters(servers), ...(real ? [real, ...sections, others, inferred && foldInferred(inferred)] : [inferred, ...sections]));
-}
-
-/** The log index that an event is about. For the failure, it is that of the event that broke the rule. */
-function indexOf(event) {
-  return (event === failure ? guilty : event)?.index?.[0] ?? 0;
 }
 
 /** A row for each server and a column for each index, from a little before the first difference, or around `about`. */
@@ -329,25 +244,15 @@ function step(by) {
   if (next) { choose(next, true); buttons.get(next)?.focus({preventScroll: true}); }
 }
 
-/** The address has the filters and the moment, so a link leads back to them. */
 function remember() {
-  const state = new URLSearchParams();
-  const {all, term, index, client, text, hidden} = filters();
-  for (const [key, value] of Object.entries({all: all ? 1 : "", term: term || "", index: index || "", client, text, hide: [...hidden].join(), open: openGroups().join(), at: chosen?.place ?? ""})) {
-    if (value !== "") state.set(key, value);
-  }
-  history.replaceState(null, "", `#${state}`);
+  writeAddress(form, openGroups(), chosen.place, whole.states?.indexOf(chosenChange) ?? -1);
 }
 
 function recall() {
-  const state = new URLSearchParams(location.hash.slice(1));
-  form.elements.all.checked = state.has("all");
-  for (const name of ["term", "index", "client", "text"]) form.elements[name].value = state.get(name) ?? "";
-  const hidden = (state.get("hide") ?? "").split(",");
-  for (const box of form.querySelectorAll("[data-lane]")) box.checked = !hidden.includes(box.dataset.lane);
+  const {place, change} = readAddress(form);
+  chosen = picture.events[place] ?? openingOf(picture.events, failure, picture.report?.trail ?? []);
   drawStory();
-  const trail = (picture.report?.trail ?? []).flatMap(fact => withEvents(picture, fact));
-  choose(picture.events[state.get("at")] ?? openingOf(picture.events, failure, trail), true);
+  choose(chosen, true, whole.states?.[change]);
 }
 
 function fit() {
@@ -358,7 +263,11 @@ function fit() {
 prepare(whole);
 prepare(picture);
 for (const event of picture.events) event.laneName = laneNames[event.lane];
-drawFailure();
+for (const event of picture.events) event.isFact = event.ids !== undefined || event.section !== undefined;
+document.getElementById("failure").append(...drawHeadline(picture.report));
+if (picture.report) report.prepend(...drawReport(picture.report, picture.events, whole.code ?? [], event => choose(event, true)));
+document.getElementById("text").textContent = picture.failure;
+report.parentElement.hidden = failure.kind !== "failure" && !picture.shards;
 drawEvidence();
 document.getElementById("servers").append("servers ", ...laneNames.slice(0, laneCount).map((name, lane) =>
   make("label", {title: name}, make("input", {type: "checkbox", "data-lane": lane, "aria-label": name, checked: ""}), lane < picture.servers && !picture.columns ? `${lane}` : name.replace("group ", ""))));

@@ -1,63 +1,64 @@
 // Shows the real, recorded state of each server at the selected event.
-/* global make, seconds, drawSource */
+/* global make, seconds */
 
-/** @typedef {{at: number, lane: number, state: string, kind: string, fields?: [string, string][], source?: string}} Update */
+/** @typedef {{at: number, section?: number, lane: number, state: string, kind: string, fields?: [string, string][], source?: string}} Update */
 /** @typedef {{value: string, before?: string, change?: Update}} Row */
 /** @typedef {Map<string, Map<string, Row> | null>} States One server's states, by name. `null` marks a gap in the recording. */
-/** @typedef {{at: number, lane: number, place: number, kind?: string, cause?: number}} Happening */
-/** @typedef {{lane: number, since: number, until: number, change?: Update}} Moment The state to show is that at `until`. Changes after `since` are highlighted. */
-
-/** A thread reacts to an event within this many microseconds, unless it is stalled. */
-const REACTION = 500;
+/** @typedef {{at: number, lane: number, place: number, kind?: string, cause?: number, section?: number, section_count?: number}} Happening */
+/** @typedef {{lane: number, first: number, end: number}} Moment The state to show is that before the critical section `end`. The changes from `first` on are highlighted. */
 
 /**
- * The change that the user has clicked on. The next call of `drawStates` shows its moment.
- * @type {Update | undefined}
- */
-let requestedChange;
-
-/**
- * The states of each lane at the time `until`.
+ * The states of each lane before the critical section `end`.
  * @param {Update[]} updates
- * @param {number} until
+ * @param {number} end
  * @returns {Map<number, States>}
  */
-function statesAt(updates, until) {
+function statesAt(updates, end) {
   /** @type {Map<number, States>} */
   const lanes = new Map();
   for (const update of updates) {
-    if (until < update.at) break;
-    const states = lanes.get(update.lane) ?? new Map();
-    lanes.set(update.lane, states);
-    const isWrite = update.kind === "write";
-    const rows = isWrite && states.get(update.state) || new Map();
-    for (const [name, value] of update.fields ?? []) {
-      if (!value) rows.delete(name);
-      else rows.set(name, isWrite ? {value, before: rows.get(name)?.value, change: update} : {value});
+    const {section = 0, lane, state, kind, fields = []} = update;
+    if (end <= section) break;
+    const states = lanes.get(lane) ?? new Map();
+    lanes.set(lane, states);
+    /** @type {Map<string, Row> | undefined} */
+    const known = states.get(state) ?? undefined;
+    const rows = kind === "write" && known || new Map();
+    for (const [name, value] of fields) {
+      const old = known?.get(name);
+      // A section may write a field several times. Its change begins with the value before the section.
+      const before = old?.change?.section === section ? old.before : old?.value;
+      const isChange = kind === "write" || known && old?.value !== value;
+      if (value) rows.set(name, isChange ? {value, before, change: update} : {value}); else rows.delete(name);
     }
-    states.set(update.state, update.kind === "unknown" ? null : rows);
+    states.set(state, kind === "unknown" ? null : rows);
   }
   return lanes;
 }
 
 /**
- * The time span to show for an event. It includes the server's reaction to the event, but ends at
- * that server's next event at the latest.
+ * The critical sections to show for an event. A step of the trail has its own section. Any other event
+ * has those since its server's previous visible event.
  * @param {Happening[]} events
  * @param {Happening} event
  * @param {(event: Happening) => boolean} isVisible
  * @returns {Moment}
  */
 function momentOf(events, event, isVisible) {
-  const shownBy = event.kind === "failure" ? events[event.cause ?? event.place] : event;
-  const own = events.filter(other => other.lane === shownBy.lane && isVisible(other));
-  const next = own.find(other => event.place < other.place);
-  const previous = own.findLast(other => other.at < shownBy.at - REACTION);
-  return {
-    lane: shownBy.lane,
-    since: previous ? previous.at + REACTION : -1,
-    until: Math.min(event.at + REACTION, next?.at ?? Infinity),
-  };
+  const {lane, place, section, section_count: count = 0} = event.kind === "failure" ? events[event.cause ?? event.place] : event;
+  if (section !== undefined && event.kind !== "failure") return {lane, first: section, end: section + 1};
+  const isEarlier = (/** @type {Happening} */ other) => other.lane === lane && other.place < place && (other.section_count ?? 0) < count;
+  return {lane, first: events.findLast(other => isEarlier(other) && isVisible(other))?.section_count ?? 0, end: Math.max(count, event.section_count ?? 0)};
+}
+
+/**
+ * Whether one of two paths of fields is the other, or leads into it.
+ * @param {string} one
+ * @param {string} other
+ * @returns {boolean}
+ */
+function overlap(one, other) {
+  return [[one, other], [other, one]].some(([outer, inner]) => inner.startsWith(outer) && /^($|[.[])/.test(inner.slice(outer.length)));
 }
 
 /**
@@ -91,56 +92,51 @@ function inOrder(rows) {
 /**
  * @param {string} title
  * @param {States} states
- * @param {(change: Update) => boolean} isNew
+ * @param {(name: string, row: Row) => boolean} isChanged
  * @param {(change: Update) => void} jump
  * @returns {HTMLElement}
  */
-function drawServerState(title, states, isNew, jump) {
-  const parts = [...states].flatMap(([name, rows]) => {
+function drawServerState(title, states, isChanged, jump) {
+  // The state that has just changed comes first.
+  const hasChange = (/** @type {Map<string, Row> | null} */ rows) => Number([...rows ?? []].some(([name, row]) => isChanged(name, row)));
+  const parts = [...states].sort(([, one], [, other]) => hasChange(other) - hasChange(one)).flatMap(([name, rows]) => {
+    if (!rows) return [];
     const heading = 1 < states.size || name === "saved state" ? [make("p", {class: "legend"}, name)] : [];
-    if (!rows) return [...heading, make("p", {class: "legend"}, "Not recorded at this moment.")];
-    const fields = inOrder(rows).map(([field, row]) => drawField(field, row, row.change !== undefined && isNew(row.change), jump));
-    return [...heading, make("table", {}, ...fields)];
+    return [...heading, make("table", {}, ...inOrder(rows).map(([field, row]) => drawField(field, row, isChanged(field, row), jump)))];
   });
   return make("details", {class: "state", open: ""}, make("summary", {}, title), ...parts);
 }
 
 /**
- * Draws the state of the selected event's server, and then those of the other servers. Returns no
- * elements if the picture has no states.
- * @param {{events: Happening[], states?: Update[], servers: number, groups?: {name: string, servers: number}[], code?: import("./trail.js").Excerpt[]}} picture
- * @param {number} place The place of the selected event.
- * @param {Set<number>} visible The places of the events that pass the filters.
+ * Draws the state of the moment's server, and then those of the other servers. Returns no elements if
+ * the picture has no states.
+ * @param {{states?: Update[], servers: number, groups?: {name: string, servers: number}[]}} picture
+ * @param {Moment} moment
+ * @param {string[]} changed The paths that the selected step of the trail has changed.
  * @param {{standing: string}[]} servers
- * @param {(place: number) => void} select
+ * @param {(change: Update) => void} jump
  * @returns {HTMLElement[]}
  */
-function drawStates({events, states = [], servers: count, groups, code = []}, place, visible, servers, select) {
+function drawStates({states = [], servers: count, groups}, moment, changed, servers, jump) {
   if (!states.length) return [];
-  const change = requestedChange;
-  requestedChange = undefined;
-  const moment = change
-    ? {lane: change.lane, since: change.at - 1, until: change.at}
-    : momentOf(events, events[place], event => visible.has(event.place));
-  const jump = (/** @type {Update} */ target) => {
-    const distance = (/** @type {Happening} */ event) => Math.abs(event.at - target.at);
-    const own = events.filter(event => event.lane === target.lane && visible.has(event.place));
-    requestedChange = target;
-    select(own.sort((a, b) => distance(a) - distance(b))[0]?.place ?? place);
-  };
   const names = (groups ?? [{name: "", servers: count}]).flatMap(group =>
     Array.from({length: group.servers}, (_, number) => group.name ? `${group.name}: ${number}` : `server ${number}`));
-  const rank = (/** @type {number} */ lane) => lane === moment.lane ? -1 : lane;
-  const tables = [...statesAt(states, moment.until)].sort(([a], [b]) => rank(a) - rank(b)).map(([lane, own]) => {
-    const title = names[lane] + (servers[lane]?.standing === "crashed" ? ", before its crash" : "");
-    return drawServerState(title, own, update => lane === moment.lane && moment.since < update.at, jump);
-  });
-  const first = make("section", {id: "states"},
-    make("h2", {}, `Real state at ${seconds(change?.at ?? events[place].at)}`),
-    make("p", {class: "legend"}, change ? "Highlighted: the change that you have selected." : "Highlighted: changed since this server's previous event. Click a field to go to its last change."),
-    change?.source ? drawSource(code, change.source, true) : "",
-    tables[0] ?? "");
-  return [first, make("section", {}, ...tables.slice(1))];
+  const lanes = [...statesAt(states, moment.end)].sort(([one], [other]) => one - other);
+  const table = (/** @type {[number, States]} */ [lane, own]) => {
+    const isChanged = (/** @type {string} */ name, /** @type {Row} */ {change}) =>
+      lane === moment.lane && (!!change && moment.first <= (change.section ?? 0) || changed.some(path => overlap(path, name)));
+    return drawServerState(names[lane] + (servers[lane]?.standing === "crashed" ? ", before its crash" : ""), own, isChanged, jump);
+  };
+  const recorded = lanes.filter(([, own]) => [...own.values()].some(Boolean));
+  recorded.sort(([one], [other]) => Number(other === moment.lane) - Number(one === moment.lane));
+  const missing = lanes.filter(([, own]) => [...own.values()].includes(null)).map(([lane]) => names[lane]);
+  const [first = "", ...others] = recorded.map(table);
+  const legend = "Real state. Highlighted: changed by this step. Click a field to go to its last change.";
+  const gap = `Some state is missing here for ${missing.join(", ")}. A long run is recorded only around the steps of its trail, or else near its end.`;
+  return [
+    make("section", {id: "states"}, first, make("p", {class: "legend"}, legend), missing.length ? make("p", {class: "legend"}, gap) : ""),
+    make("section", {}, ...others),
+  ];
 }
 
 /**

@@ -126,22 +126,6 @@ function fold(lines, matters, most) {
   return folded;
 }
 
-/**
- * Splits the words of a fact into plain text, and the events that it names.
- * @template {{at: number, named_as?: string, source?: string}} Event
- * @param {{events: Event[]}} picture
- * @param {{words: string, at_us?: number, source?: string}} fact
- * @returns {(string | Event)[]}
- */
-function withEvents(picture, fact) {
-  // Several events can have one name: a request and its reply are often in the same millisecond.
-  const distance = (/** @type {Event} */ event) => Math.abs(event.at - (fact.at_us ?? event.at));
-  const isElsewhere = (/** @type {Event} */ event) => Number(event.source !== fact.source);
-  const bestFirst = picture.events.filter(event => event.named_as)
-    .sort((a, b) => distance(a) - distance(b) || isElsewhere(a) - isElsewhere(b));
-  return fact.words.split(/(\d+\.\d+ s|crashed)/).map(part => bestFirst.find(event => event.named_as === part) ?? part);
-}
-
 if (typeof module !== "undefined") {
-  module.exports = {prepare, momentAt, firstDifference, endOf, isShown, inLines, fold, withEvents};
+  module.exports = {prepare, momentAt, firstDifference, endOf, isShown, inLines, fold};
 }

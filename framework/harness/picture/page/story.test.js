@@ -4,7 +4,7 @@
 const {test} = require("node:test");
 const assert = require("node:assert/strict");
 const {columnsOf} = require("./evidence.js");
-const {prepare, momentAt, firstDifference, endOf, isShown, inLines, fold, withEvents} = require("./story.js");
+const {prepare, momentAt, firstDifference, endOf, isShown, inLines, fold} = require("./story.js");
 
 /** Three servers: server 0 is elected, and its entry reaches only server 1. */
 function election() {
@@ -90,19 +90,4 @@ test("the first event that matters and the failure are both on the screen", () =
   assert.ok(folded.length - 10 < 23, `${folded.length - 10} lines are left`);
   assert.equal(folded.find(line => line.hidden).hidden.length + numbers.length, 100, "the others are in the hidden part");
   assert.deepEqual(fold(all, () => false, 20), all, "nothing matters more than the rest");
-});
-
-test("a fact links only the moments that an event is named by", () => {
-  const vote = {named_as: "1.145 s"}, crash = {named_as: "crashed"};
-  const parts = withEvents({events: [vote, {}, crash]}, {words: "in under 11.145 s: a vote at 1.145 s, before it crashed"});
-  assert.deepEqual(parts, ["in under ", "11.145 s", ": a vote at ", vote, ", before it ", crash, ""]);
-});
-
-test("of several events in one millisecond, a fact links its own", () => {
-  const request = {at: 2000100, named_as: "2.000 s"}, reply = {at: 2000300, named_as: "2.000 s"};
-  const call = {...request, source: "clerk.rs:82"};
-  const linked = fact => withEvents({events: [request, call, reply]}, {words: "at 2.000 s", ...fact})[1];
-  assert.equal(linked({at_us: 2000100}), request);
-  assert.equal(linked({at_us: 2000100, source: "clerk.rs:82"}), call);
-  assert.equal(linked({at_us: 2000300}), reply);
 });

@@ -1,8 +1,8 @@
-// Draws the parts of a failure that concern the submission's code: the trail (the events that led
-// to the failure), the source around each line, and the watched variables.
+// Draws the parts of a failure that concern the submission's code: the source around a line, the
+// fields that a step has changed, and the watched variables.
 /* global make */
 
-/** @typedef {{place: string, function?: string, first: number, lines: string[], marked?: number[]}} Excerpt */
+/** @typedef {{place: string, function?: string, first: number, lines: string[], marked?: number[], omitted?: number[], is_path?: boolean, is_helper?: boolean}} Excerpt */
 /** @typedef {{name: string, before: string, after: string, source?: string}} FieldChange */
 /** @typedef {{words: string, source?: string, changes?: FieldChange[]}} TrailFact */
 /** @typedef {{symptom: string, rule?: string, facts?: TrailFact[]}} EarlierViolation */
@@ -18,38 +18,51 @@
  */
 function drawSource(code, place, isOpen) {
   const excerpt = code.find(it => it.place === place);
-  if (!excerpt) return make("code", {class: "source"}, place);
-  const lines = excerpt.lines.map((line, offset) => {
-    const number = excerpt.first + offset;
-    const isMarked = excerpt.marked?.includes(number) ?? place.endsWith(`:${number}`);
-    return make(isMarked ? "mark" : "span", {}, `${`${number}`.padStart(4)}  ${line}\n`);
+  return excerpt ? drawExcerpt(excerpt, isOpen) : make("code", {class: "source"}, place);
+}
+
+/**
+ * Draws a quote of the report. The lines that the terminal leaves out are pale.
+ * @param {Excerpt} excerpt
+ * @returns {HTMLElement}
+ */
+function drawQuote(excerpt) {
+  return make("div", {class: "quote"}, drawExcerpt(excerpt, true));
+}
+
+/**
+ * @param {Excerpt} excerpt
+ * @param {boolean} isOpen
+ * @returns {HTMLElement}
+ */
+function drawExcerpt({place, function: name, first, lines, marked, omitted = [], is_path: isPath, is_helper: isHelper}, isOpen) {
+  const text = make("pre", {}, ...lines.map((line, offset) => {
+    const number = first + offset;
+    const isMarked = marked?.includes(number) ?? (!isPath && !isHelper && place.endsWith(`:${number}`));
+    return make(isMarked ? "mark" : "span", omitted.includes(number) ? {class: "omitted"} : {}, `${`${number}`.padStart(4)}  ${line}\n`);
+  }));
+  const title = make("summary", {}, make("code", {}, place, name ? `, in ${name}` : ""));
+  const details = make("details", isOpen ? {class: "source", open: ""} : {class: "source"}, title, text);
+  details.addEventListener("toggle", () => {
+    // The conditions above the marked line matter more than the lines below it.
+    const mark = text.querySelector("mark");
+    if (mark) text.scrollTop = mark.offsetTop - text.clientHeight * 2 / 3;
+    if (!isOpen) text.scrollIntoView({block: "nearest"});
   });
-  const title = make("code", {}, place, excerpt.function ? `, in ${excerpt.function}` : "");
-  return make("details", isOpen ? {class: "source", open: ""} : {class: "source"}, make("summary", {}, title), make("pre", {}, ...lines));
+  return details;
 }
 
 /**
  * Draws a table of the fields that a step has changed.
  * @param {FieldChange[]} changes
  * @param {Excerpt[]} code
+ * @param {string} [shownSource] The line of the step, which the table need not repeat.
  * @returns {HTMLElement | string}
  */
-function drawChanges(changes, code) {
+function drawChanges(changes, code, shownSource) {
   const row = (/** @type {FieldChange} */ {name, before, after, source}, /** @type {number} */ place) =>
-    make("tr", {}, make("th", {scope: "row"}, name), make("td", {}, make("code", {}, `${before} → ${after}`), " ", source && source !== changes[place - 1]?.source ? drawSource(code, source, false) : ""));
+    make("tr", {}, make("th", {scope: "row"}, name), make("td", {}, make("code", {}, `${before} → ${after}`), " ", source && source !== (changes[place - 1]?.source ?? shownSource) ? drawSource(code, source, false) : ""));
   return changes.length ? make("table", {class: "changes"}, ...changes.map(row)) : "";
-}
-
-/**
- * Draws the events that led to the failure, each with its source line.
- * @param {TrailFact[]} trail
- * @param {Excerpt[]} code
- * @param {(fact: TrailFact) => (Node | string)[]} linked Turns the times in a fact into links.
- * @returns {HTMLElement}
- */
-function drawTrail(trail, code, linked) {
-  const item = (/** @type {TrailFact} */ fact) => make("li", {}, ...linked(fact), " ", fact.source ? drawSource(code, fact.source, false) : "", drawChanges(fact.changes ?? [], code));
-  return make("ol", {class: "trail", "aria-label": "the events that led to the failure"}, ...trail.map(item));
 }
 
 /**
@@ -104,18 +117,4 @@ function drawWatched({events, servers, others, groups}, place) {
   return make("section", {}, make("h2", {}, "Your variables"), make("table", {class: "watched"}, ...rows));
 }
 
-/**
- * The event at which a picture opens: the failure if an event has broken a rule, or else the last
- * event that the trail names. After that event, a run that hangs only waits for its time limit.
- * @template {{cause?: number}} Event
- * @param {Event[]} events
- * @param {Event} failure
- * @param {(Event | string)[]} trail The pieces of its text, and the events that it links to. No filter hides these.
- * @returns {Event}
- */
-function openingOf(events, failure, trail) {
-  if (failure.cause !== undefined) return failure;
-  return events.findLast(event => trail.includes(event)) ?? failure;
-}
-
-if (typeof module !== "undefined") module.exports = {drawSource, drawTrail, drawEarlier, watchedAt, drawWatched, openingOf};
+if (typeof module !== "undefined") module.exports = {drawSource, drawQuote, drawChanges, drawEarlier, watchedAt, drawWatched};

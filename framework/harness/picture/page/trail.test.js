@@ -1,7 +1,7 @@
 // Tests of trail.js that need no browser.
 const assert = require("node:assert");
 const {test} = require("node:test");
-const {watchedAt, openingOf} = require("./trail.js");
+const {watchedAt} = require("./trail.js");
 
 test("a variable keeps its value until the next one, and a restart clears it", () => {
   const events = [
@@ -20,13 +20,4 @@ test("a line of the log shows the values that its handler watches next, and no l
   const watch = (at, term) => ({lane: 0, at, kind: "quiet", now: {watched: {term}}});
   const events = [{lane: 0, at: 5, kind: "print"}, watch(5, "2"), watch(6, "3")];
   assert.equal(watchedAt(events, 0).get(0).get("term"), "2");
-});
-
-test("the picture of a hang opens at its trail, and any other at its failure", () => {
-  const events = [{named_as: "1.000 s"}, {named_as: "1.000 s"}, {}, {kind: "failure"}];
-  const trail = ["at ", events[0], ", server 0 got a snapshot"];
-  assert.equal(openingOf(events, events[3], trail), events[0]);
-  assert.equal(openingOf(events, events[3], []), events[3]);
-  const withCause = {kind: "failure", cause: 2};
-  assert.equal(openingOf(events, withCause, trail), withCause);
 });
