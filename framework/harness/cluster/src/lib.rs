@@ -21,6 +21,7 @@ mod raft;
 mod scripted;
 mod sharded;
 mod submission;
+mod versions;
 
 pub use lab_rules::applied::{AppliedLog, Command, Committed};
 
@@ -39,7 +40,7 @@ pub use self::core::steps::{Omission, Omissions};
 pub use self::core::world::World;
 pub use self::ctrler::{Admin, Ctrler, CtrlerCluster};
 pub use self::kv::{Background, Client, Keys, Kv, KvCluster, KvSetup, join_all};
-pub use self::kvsrv::{HeldMessage, LockClient, Locks, Pending, SingleServer, VersionedClient};
+pub use self::kvsrv::{HeldMessage, LockClient, Locks, SingleServer};
 pub use self::raft::calls::command;
 pub use self::raft::cluster::{Cluster, Interval, Rafts, ServiceLag};
 pub use self::raft::targeting::{discard, drop_all};
@@ -51,3 +52,4 @@ pub use self::sharded::{
     A, B, C, Crossing, KEYS, Recording, ShardGroup, ShardKv, ShardedCluster, ShardedSetup, Writers,
 };
 pub use self::submission::{StudentCrate, Submission};
+pub use self::versions::{Pending, VersionedClient};

@@ -11,44 +11,44 @@ use labrt::thread;
 use labrt::time::Duration;
 use parking_lot::Mutex;
 
-use super::client_log::ClientLog;
 use super::fake_store::FakeStore;
 use crate::core::group::{Group, GroupKind};
 use crate::core::lab::{Lab, Net};
 use crate::submission::KvSrvSubmission;
+use crate::versions::client_log::ClientLog;
 
 /// The delay of a message under the virtual clock.
 const LATENCY_MIN: Duration = Duration::from_micros(500);
 const LATENCY_MAX: Duration = Duration::from_millis(2);
 
 /// The end through which the test repeats requests.
-pub(super) const REPEATING_END: &str = "the network";
+pub(crate) const REPEATING_END: &str = "the network";
 
 /// A key/value server with versions. It is a group of one, and its number is 0.
 pub type SingleServer = Group<KvSrv>;
 
 /// The kind of a [`SingleServer`].
 pub struct KvSrv {
-    pub(super) code: KvSrvSubmission,
+    pub(crate) code: KvSrvSubmission,
     /// The fake store that replaces the submission's server and clerk in the tests of a lock.
     fake: Option<FakeStore>,
-    pub(super) log: Mutex<ClientLog>,
+    pub(crate) log: Mutex<ClientLog>,
     /// The current call of each client.
-    pub(super) waits: Mutex<BTreeMap<usize, Wait>>,
+    pub(crate) waits: Mutex<BTreeMap<usize, Wait>>,
 }
 
 /// A call that has not returned.
 #[derive(Clone)]
-pub(super) struct Wait {
-    pub(super) since: Duration,
-    pub(super) what: String,
+pub(crate) struct Wait {
+    pub(crate) since: Duration,
+    pub(crate) what: String,
     /// The violation if it never returns.
-    pub(super) breach: Breach,
+    pub(crate) breach: Breach,
 }
 
 impl KvSrv {
     /// The clerk of the client that has this `end` to the server.
-    pub(super) fn make_clerk(&self, end: ClientEnd) -> Box<dyn VersionedStore> {
+    pub(crate) fn make_clerk(&self, end: ClientEnd) -> Box<dyn VersionedStore> {
         match &self.fake {
             Some(fake) => fake.handle(end),
             None => (self.code.make_clerk)(end),
@@ -118,7 +118,7 @@ impl Lab {
         })
     }
 
-    pub(super) fn single_server(&self, fake: Option<FakeStore>, net: Net) -> SingleServer {
+    pub(crate) fn single_server(&self, fake: Option<FakeStore>, net: Net) -> SingleServer {
         let code = self.submitted_kvsrv();
         self.set_network(net, Delay::uniform(LATENCY_MIN, LATENCY_MAX));
         let kind = KvSrv { code, fake, log: Mutex::default(), waits: Mutex::default() };

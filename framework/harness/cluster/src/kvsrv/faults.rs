@@ -3,9 +3,9 @@
 use labrpc_host::{CallId, Direction, Hold, Message};
 use labrt::time::Duration;
 
-use super::client::VersionedClient;
 use super::cluster::{REPEATING_END, SingleServer};
 use crate::core::flag::Flag;
+use crate::versions::client::VersionedClient;
 
 /// One message that the network keeps back. Its sender waits.
 pub struct HeldMessage {

@@ -10,12 +10,12 @@ use labrpc_host::Direction;
 use labrt_host::now;
 use parking_lot::Mutex;
 
-use super::caller::{Caller, Pending};
 use super::cluster::SingleServer;
 use super::fake_store::{FakeStore, PUT};
 use super::faults::HeldMessage;
 use crate::core::events::{ClientRequest, Event};
 use crate::core::lab::{Lab, Net};
+use crate::versions::caller::{Caller, Pending};
 
 /// A server for locks. It checks that no lock ever has two holders. Clones are the same server.
 #[derive(Clone)]

@@ -3,18 +3,12 @@
 //! [`Lab::kvsrv`](super::Lab::kvsrv) tests the submission's server and clerk.
 //! [`Lab::locks`](super::Lab::locks) tests its lock, on a fake store.
 
-mod caller;
-mod client;
-mod client_log;
-mod cluster;
+pub(crate) mod cluster;
 mod fake_store;
 mod faults;
 mod locks;
 mod memory;
-mod recorded_clerk;
 
-pub use caller::Pending;
-pub use client::VersionedClient;
 pub use cluster::SingleServer;
 pub use faults::HeldMessage;
 pub use locks::{LockClient, Locks};

@@ -6,11 +6,11 @@ use lab_history::versions::{Answer, Request};
 use lab_rules::v_versions::check_maybe;
 use labapi::{PutOutcome, Versioned, VersionedStore};
 
-use super::cluster::SingleServer;
 use crate::core::events::{ClientRequest, Event};
+use crate::kvsrv::cluster::SingleServer;
 
 impl SingleServer {
-    pub(super) fn record_messages(&self) {
+    pub(crate) fn record_messages(&self) {
         // A weak reference avoids a cycle: the group owns the network, and the network owns the
         // tap.
         let shared = Arc::downgrade(&self.shared);
@@ -23,10 +23,10 @@ impl SingleServer {
 }
 
 /// A clerk whose operations go into the history and into the picture.
-pub(super) struct RecordedClerk {
-    pub(super) clerk: Box<dyn VersionedStore>,
-    pub(super) client: usize,
-    pub(super) server: SingleServer,
+pub(crate) struct RecordedClerk {
+    pub(crate) clerk: Box<dyn VersionedStore>,
+    pub(crate) client: usize,
+    pub(crate) server: SingleServer,
 }
 
 impl RecordedClerk {

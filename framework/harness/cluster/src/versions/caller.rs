@@ -6,8 +6,8 @@ use labrt::thread;
 use labrt::time::Duration;
 use labrt_host::{Machine, now};
 
-use super::cluster::{SingleServer, Wait};
 use super::recorded_clerk::RecordedClerk;
+use crate::kvsrv::cluster::{SingleServer, Wait};
 
 /// The time limit of every operation.
 const LIMIT: Duration = Duration::from_secs(30);
@@ -15,9 +15,9 @@ const LIMIT: Duration = Duration::from_secs(30);
 const UNHINDERED_LIMIT: Duration = Duration::from_secs(5);
 
 /// A client's machine, with its clerk or its lock.
-pub(super) struct Caller<T> {
-    pub(super) number: usize,
-    pub(super) server: SingleServer,
+pub(crate) struct Caller<T> {
+    pub(crate) number: usize,
+    pub(crate) server: SingleServer,
     machine: Machine,
     /// `None` only during a call.
     handle: Option<T>,
@@ -26,7 +26,7 @@ pub(super) struct Caller<T> {
 impl SingleServer {
     /// Adds a client. `make` turns the client's clerk into its handle. If `make` hangs, the test
     /// fails with `breach`.
-    pub(super) fn add_caller<T: Send + 'static>(
+    pub(crate) fn add_caller<T: Send + 'static>(
         &self,
         breach: Breach,
         make: impl FnOnce(RecordedClerk) -> T + Send + 'static,
@@ -46,7 +46,7 @@ impl SingleServer {
     }
 
     /// Ends the test when a call has waited for too long. Never returns.
-    pub(super) fn watch_waits(&self) {
+    pub(crate) fn watch_waits(&self) {
         loop {
             thread::sleep(Duration::from_secs(1));
             let waits = self.shared.kind.waits.lock().clone();
@@ -66,7 +66,7 @@ impl SingleServer {
 impl<T: Send + 'static> Caller<T> {
     /// Runs `operation` with the handle, and waits for it. If it hangs, the test fails with
     /// `breach`.
-    pub(super) fn call<R: Send + 'static>(
+    pub(crate) fn call<R: Send + 'static>(
         &mut self,
         what: String,
         breach: Breach,
@@ -103,7 +103,7 @@ pub struct Pending<T> {
 impl<T: Send + 'static> Pending<T> {
     /// Starts `operation`. `what` names it in failure messages. If it hangs, the test fails with
     /// `breach`.
-    pub(super) fn start(
+    pub(crate) fn start(
         server: SingleServer,
         what: String,
         breach: Breach,

@@ -7,8 +7,8 @@ use labapi::{PutOutcome, Versioned, VersionedStore};
 use labrt_host::now;
 
 use super::caller::{Caller, Pending};
-use super::cluster::SingleServer;
 use super::recorded_clerk::RecordedClerk;
+use crate::kvsrv::cluster::SingleServer;
 
 /// A client of a [`SingleServer`]. It records each operation, and waits until it has finished.
 pub struct VersionedClient(Caller<RecordedClerk>);

@@ -10,17 +10,17 @@ use labrpc_host::{CallId, Message, Stage};
 use labrt_host::now;
 
 /// A request as the network carried it.
-pub(super) type SentRequest = (MethodName, Vec<u8>);
+pub(crate) type SentRequest = (MethodName, Vec<u8>);
 
 /// The record of everything that the clients of a server have done.
 #[derive(Default)]
-pub(super) struct ClientLog {
-    pub(super) history: History,
-    pub(super) answered_count: u64,
+pub(crate) struct ClientLog {
+    pub(crate) history: History,
+    pub(crate) answered_count: u64,
     /// The requests of finished puts that a correct server refuses from now on.
-    pub(super) old_requests: Vec<SentRequest>,
+    pub(crate) old_requests: Vec<SentRequest>,
     /// How the network treated the last finished operation of each client.
-    pub(super) deliveries: BTreeMap<usize, Delivery>,
+    pub(crate) deliveries: BTreeMap<usize, Delivery>,
     /// The highest version that an answer has shown, for each key.
     versions: BTreeMap<String, u64>,
     /// The calls of each client's current operation.
@@ -74,14 +74,14 @@ impl Calls {
 impl ClientLog {
     /// Records that a client calls an operation. Returns the operation's number, and a version that
     /// its key is known to have reached.
-    pub(super) fn begin(&mut self, client: usize, key: &str, request: Request) -> (usize, u64) {
+    pub(crate) fn begin(&mut self, client: usize, key: &str, request: Request) -> (usize, u64) {
         self.calls.insert(client, Calls::default());
         let known = self.versions.get(key).copied().unwrap_or_default();
         (self.history.call(client, key, request, now()), known)
     }
 
     /// Records that a message of `client` has reached this stage.
-    pub(super) fn see(&mut self, client: usize, stage: Stage, message: &Message<'_>) {
+    pub(crate) fn see(&mut self, client: usize, stage: Stage, message: &Message<'_>) {
         if let Some(calls) = self.calls.get_mut(&client) {
             calls.see(stage, message);
         }
@@ -89,7 +89,7 @@ impl ClientLog {
 
     /// Records that operation `number` has returned. Its key had at least version `known` at the
     /// call.
-    pub(super) fn end(
+    pub(crate) fn end(
         &mut self,
         number: usize,
         known: u64,
