@@ -5,7 +5,7 @@
 //! [`Event`].
 //!
 //! `core` serves every lab. `kvsrv`, `raft`, `kv` and `ctrler` each add one kind of group.
-//! `scripted` builds on `raft`, and `sharded` on `kv` and `ctrler`.
+//! `scripted` builds on `raft`, `kvsrv` on the clients in `versions`, and `sharded` on `kv` and `ctrler`.
 //!
 //! No method waits while it holds a lock of the harness. Student code never runs on a thread of the
 //! harness: every call to a server runs on a thread of that server.
@@ -52,4 +52,4 @@ pub use self::sharded::{
     A, B, C, Crossing, KEYS, Recording, ShardGroup, ShardKv, ShardedCluster, ShardedSetup, Writers,
 };
 pub use self::submission::{StudentCrate, Submission};
-pub use self::versions::{Pending, VersionedClient};
+pub use self::versions::{Caller, Clients, Pending, VersionedClient};

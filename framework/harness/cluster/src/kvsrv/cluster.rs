@@ -1,54 +1,41 @@
 //! Starts the single server of lab 1, and checks the history of its clients at the end.
 
-use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use lab_rules::{Breach, SnapshotSource, v_versions};
+use lab_rules::{SnapshotSource, v_versions};
 use labapi::{State, VersionedServer, VersionedStore};
 use labrpc::ClientEnd;
 use labrpc_host::Delay;
-use labrt::thread;
 use labrt::time::Duration;
-use parking_lot::Mutex;
+use labrt_host::Machine;
 
 use super::fake_store::FakeStore;
 use crate::core::group::{Group, GroupKind};
 use crate::core::lab::{Lab, Net};
 use crate::submission::KvSrvSubmission;
-use crate::versions::client_log::ClientLog;
+use crate::versions::{Clients, VersionedClient};
 
 /// The delay of a message under the virtual clock.
 const LATENCY_MIN: Duration = Duration::from_micros(500);
 const LATENCY_MAX: Duration = Duration::from_millis(2);
 
 /// The end through which the test repeats requests.
-pub(crate) const REPEATING_END: &str = "the network";
+pub(super) const REPEATING_END: &str = "the network";
 
 /// A key/value server with versions. It is a group of one, and its number is 0.
 pub type SingleServer = Group<KvSrv>;
 
 /// The kind of a [`SingleServer`].
 pub struct KvSrv {
-    pub(crate) code: KvSrvSubmission,
+    pub(super) code: KvSrvSubmission,
     /// The fake store that replaces the submission's server and clerk in the tests of a lock.
     fake: Option<FakeStore>,
-    pub(crate) log: Mutex<ClientLog>,
-    /// The current call of each client.
-    pub(crate) waits: Mutex<BTreeMap<usize, Wait>>,
-}
-
-/// A call that has not returned.
-#[derive(Clone)]
-pub(crate) struct Wait {
-    pub(crate) since: Duration,
-    pub(crate) what: String,
-    /// The violation if it never returns.
-    pub(crate) breach: Breach,
+    pub(super) clients: Clients,
 }
 
 impl KvSrv {
     /// The clerk of the client that has this `end` to the server.
-    pub(crate) fn make_clerk(&self, end: ClientEnd) -> Box<dyn VersionedStore> {
+    pub(super) fn make_clerk(&self, end: ClientEnd) -> Box<dyn VersionedStore> {
         match &self.fake {
             Some(fake) => fake.handle(end),
             None => (self.code.make_clerk)(end),
@@ -75,11 +62,11 @@ impl GroupKind for KvSrv {
     }
 
     fn applied_count(&self) -> u64 {
-        self.log.lock().answered_count
+        self.clients.log.lock().answered_count
     }
 
     fn check_at_end(group: &SingleServer) {
-        let operations = group.shared.kind.log.lock().history.operations.clone();
+        let operations = group.shared.kind.clients.operations();
         if let Err(failure) = v_versions::check_linearizable(&operations) {
             let (violation, evidence) = *failure;
             group.referee().with_findings(|findings| findings.evidence = Some(evidence));
@@ -95,11 +82,29 @@ impl GroupKind for KvSrv {
     fn kill(_: &dyn VersionedServer) {}
 }
 
+impl SingleServer {
+    /// Makes a client.
+    pub fn client(&self) -> VersionedClient {
+        let (client, end) = self.add_client_with_end();
+        let server = self.clone();
+        self.shared.kind.clients.versioned(client, move || server.shared.kind.make_clerk(end))
+    }
+
+    /// Adds a client. Returns its number and its machine, and its end to the server.
+    pub(super) fn add_client_with_end(&self) -> ((usize, Machine), ClientEnd) {
+        let (number, machine) = self.add_client();
+        let name = format!("client {number} -> {}", self.name(0));
+        let end = self.network().make_end_on(&machine, &name, self.name(0));
+        self.network().enable(&name, true);
+        ((number, machine), end)
+    }
+}
+
 impl Lab {
     /// If the submission must return `Maybe` after lost replies, checks that some put has.
     pub fn check_some_maybe(&self, server: &SingleServer) {
         if self.submission.owes_maybe {
-            let operations = server.shared.kind.log.lock().history.operations.clone();
+            let operations = server.shared.kind.clients.operations();
             server.check(v_versions::check_some_maybe(&operations));
         }
     }
@@ -118,17 +123,15 @@ impl Lab {
         })
     }
 
-    pub(crate) fn single_server(&self, fake: Option<FakeStore>, net: Net) -> SingleServer {
+    pub(super) fn single_server(&self, fake: Option<FakeStore>, net: Net) -> SingleServer {
         let code = self.submitted_kvsrv();
         self.set_network(net, Delay::uniform(LATENCY_MIN, LATENCY_MAX));
-        let kind = KvSrv { code, fake, log: Mutex::default(), waits: Mutex::default() };
+        let kind = KvSrv { code, fake, clients: Clients::for_single_server(self) };
         let server = self.add_group(kind, None, 1, SnapshotSource::Submission);
         server.start_server(0);
         server.connect_all();
         server.make_extra_end(REPEATING_END, 0);
-        server.record_messages();
-        let watched = server.clone();
-        thread::spawn(move || watched.watch_waits());
+        server.shared.kind.clients.watch(&server);
         server
     }
 }

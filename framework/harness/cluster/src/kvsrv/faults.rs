@@ -5,7 +5,7 @@ use labrt::time::Duration;
 
 use super::cluster::{REPEATING_END, SingleServer};
 use crate::core::flag::Flag;
-use crate::versions::client::VersionedClient;
+use crate::versions::VersionedClient;
 
 /// One message that the network keeps back. Its sender waits.
 pub struct HeldMessage {
@@ -87,7 +87,7 @@ impl SingleServer {
     /// and then no clerk could report the put correctly.
     pub fn repeat_old_requests(&self, count: usize) {
         let requests = {
-            let old = &self.shared.kind.log.lock().old_requests;
+            let old = &self.shared.kind.clients.log.lock().old_requests;
             old[old.len().saturating_sub(count)..].to_vec()
         };
         for (method, bytes) in requests {

@@ -13,9 +13,8 @@ use parking_lot::Mutex;
 use super::cluster::SingleServer;
 use super::fake_store::{FakeStore, PUT};
 use super::faults::HeldMessage;
-use crate::core::events::{ClientRequest, Event};
 use crate::core::lab::{Lab, Net};
-use crate::versions::caller::{Caller, Pending};
+use crate::versions::{Caller, Pending};
 
 /// A server for locks. It checks that no lock ever has two holders. Clones are the same server.
 #[derive(Clone)]
@@ -49,8 +48,14 @@ impl Locks {
     pub fn lock(&self, name: &str) -> LockClient {
         let make_lock = self.shared.kind.code.make_lock;
         let given = name.to_owned();
-        let make = move |clerk| make_lock(Box::new(clerk), &given);
-        let caller = self.add_caller(Breach::MAKE_HANGS, make);
+        let (client, end) = self.add_client_with_end();
+        let number = client.0;
+        let server = self.server.clone();
+        let make = move || {
+            let kind = &server.shared.kind;
+            make_lock(Box::new(kind.clients.recorded(number, kind.make_clerk(end))), &given)
+        };
+        let caller = Caller::new(&self.shared.kind.clients, client, Breach::MAKE_HANGS, make);
         LockClient { caller, name: name.to_owned(), holders: self.holders.clone() }
     }
 
@@ -77,7 +82,7 @@ impl LockClient {
     pub fn acquire(&mut self) {
         self.call("acquire", Breach::ACQUIRE_HANGS, "holds", |lock| lock.acquire());
         let check = self.holders.lock().acquired(&self.name, self.number(), now());
-        self.caller.server.check(check);
+        self.caller.clients.world.check(check);
     }
 
     /// Gives up the lock, which this client holds.
@@ -97,21 +102,21 @@ impl LockClient {
     }
 
     fn begin(mut self, method: &str, breach: Breach, call: fn(&mut Self)) -> Pending<Self> {
-        let what = format!("`{method}` of client {}", self.number());
-        Pending::start(self.caller.server.clone(), what, breach, move || {
+        let clients = self.caller.clients.clone();
+        Pending::start(clients, self.number(), &format!("`{method}`"), breach, move || {
             call(&mut self);
             self
         })
     }
 
     fn call(&mut self, method: &str, breach: Breach, done: &str, call: fn(&mut dyn NamedLock)) {
-        let client = self.number();
         let name = &self.name;
-        let server = self.caller.server.clone();
-        server
-            .referee()
-            .emit(|| Event::Calls(client, ClientRequest::Other(format!("{method} {name:?}"))));
-        self.caller.call(format!("`{method}` of {name:?}"), breach, move |lock| call(&mut **lock));
-        server.referee().emit(|| Event::Returns(client, format!("{done} {name:?}")));
+        self.caller.call_and_show(
+            format!("{method} {name:?}"),
+            format!("`{method}` of {name:?}"),
+            breach,
+            move |lock| call(&mut **lock),
+            |()| format!("{done} {name:?}"),
+        );
     }
 }

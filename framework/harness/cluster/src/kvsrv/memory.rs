@@ -50,7 +50,7 @@ impl SingleServer {
             round(count..2 * count);
             meter.growth_bytes()
         });
-        self.shared.kind.log.lock().answered_count += 4 * count as u64;
+        self.shared.kind.clients.log.lock().answered_count += 4 * count as u64;
         self.check(v_versions::check_memory(count, growth.expect("nobody crashes a client")));
     }
 

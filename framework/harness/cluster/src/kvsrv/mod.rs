@@ -3,7 +3,7 @@
 //! [`Lab::kvsrv`](super::Lab::kvsrv) tests the submission's server and clerk.
 //! [`Lab::locks`](super::Lab::locks) tests its lock, on a fake store.
 
-pub(crate) mod cluster;
+mod cluster;
 mod fake_store;
 mod faults;
 mod locks;

@@ -6,64 +6,36 @@ use labrt::thread;
 use labrt::time::Duration;
 use labrt_host::{Machine, now};
 
-use super::recorded_clerk::RecordedClerk;
-use crate::kvsrv::cluster::{SingleServer, Wait};
+use super::clients::{Clients, Wait};
+use crate::core::events::{ClientRequest, Event};
 
-/// The time limit of every operation.
-const LIMIT: Duration = Duration::from_secs(30);
 /// The time limit of an operation that no fault delays.
 const UNHINDERED_LIMIT: Duration = Duration::from_secs(5);
 
 /// A client's machine, with its clerk or its lock.
-pub(crate) struct Caller<T> {
-    pub(crate) number: usize,
-    pub(crate) server: SingleServer,
+pub struct Caller<T> {
+    /// The number by which failure messages and the history name the client.
+    pub number: usize,
+    pub(crate) clients: Clients,
     machine: Machine,
     /// `None` only during a call.
     handle: Option<T>,
 }
 
-impl SingleServer {
-    /// Adds a client. `make` turns the client's clerk into its handle. If `make` hangs, the test
-    /// fails with `breach`.
-    pub(crate) fn add_caller<T: Send + 'static>(
-        &self,
+impl<T: Send + 'static> Caller<T> {
+    /// Lets `make` create the handle of the new client `number`. If `make` hangs, the test fails
+    /// with `breach`.
+    pub fn new(
+        clients: &Clients,
+        (number, machine): (usize, Machine),
         breach: Breach,
-        make: impl FnOnce(RecordedClerk) -> T + Send + 'static,
-    ) -> Caller<T> {
-        let (number, machine) = self.add_client();
-        let name = format!("client {number} -> {}", self.name(0));
-        let end = self.network().make_end_on(&machine, &name, self.name(0));
-        self.network().enable(&name, true);
-        let server = self.clone();
-        let make = move || {
-            let clerk = server.shared.kind.make_clerk(end);
-            make(RecordedClerk { clerk, client: number, server })
-        };
-        let mut caller = Caller { number, server: self.clone(), machine, handle: None };
+        make: impl FnOnce() -> T + Send + 'static,
+    ) -> Self {
+        let mut caller = Self { number, clients: clients.clone(), machine, handle: None };
         caller.handle = Some(caller.on_machine("`make`".to_owned(), breach, make));
         caller
     }
 
-    /// Ends the test when a call has waited for too long. Never returns.
-    pub(crate) fn watch_waits(&self) {
-        loop {
-            thread::sleep(Duration::from_secs(1));
-            let waits = self.shared.kind.waits.lock().clone();
-            let longest = waits.into_iter().min_by_key(|(_, wait)| wait.since);
-            if let Some((client, Wait { since, what, breach })) = longest
-                && since + LIMIT < now()
-            {
-                let expected = format!("every operation to end in under {}", seconds(LIMIT));
-                let seen =
-                    format!("client {client} has waited since {} for {what}", seconds(since));
-                self.fail_after(LIMIT, breach, expected, seen);
-            }
-        }
-    }
-}
-
-impl<T: Send + 'static> Caller<T> {
     /// Runs `operation` with the handle, and waits for it. If it hangs, the test fails with
     /// `breach`.
     pub(crate) fn call<R: Send + 'static>(
@@ -78,13 +50,33 @@ impl<T: Send + 'static> Caller<T> {
         result
     }
 
+    /// Runs an operation that is neither a get nor a put. The picture shows it as `request`, with
+    /// the text that `describe` makes of its result.
+    pub fn call_and_show<R: Send + 'static>(
+        &mut self,
+        request: String,
+        what: String,
+        breach: Breach,
+        operation: impl FnOnce(&mut T) -> R + Send + 'static,
+        describe: impl FnOnce(&R) -> String,
+    ) -> R {
+        let world = self.clients.world.clone();
+        world.referee.emit(|| Event::Calls(self.number, ClientRequest::Other(request)));
+        let result = self.call(what, breach, operation);
+        world.referee.emit(|| Event::Returns(self.number, describe(&result)));
+        result
+    }
+
     fn on_machine<R: Send + 'static>(
         &self,
         what: String,
         breach: Breach,
         body: impl FnOnce() -> R + Send + 'static,
     ) -> R {
-        let waits = &self.server.shared.kind.waits;
+        let Clients { world, waits, is_replicated, .. } = &self.clients;
+        if *is_replicated {
+            world.referee.attempts.lock().begin(self.number, self.machine.id(), now());
+        }
         waits.lock().insert(self.number, Wait { since: now(), what, breach });
         let result = self.machine.call("operation", body).expect("nobody crashes a client");
         waits.lock().remove(&self.number);
@@ -95,23 +87,27 @@ impl<T: Send + 'static> Caller<T> {
 /// An operation that runs while the scenario goes on.
 pub struct Pending<T> {
     done: Receiver<T>,
+    /// The number of its client.
+    pub client: usize,
     what: String,
     breach: Breach,
-    server: SingleServer,
+    clients: Clients,
 }
 
 impl<T: Send + 'static> Pending<T> {
-    /// Starts `operation`. `what` names it in failure messages. If it hangs, the test fails with
-    /// `breach`.
-    pub(crate) fn start(
-        server: SingleServer,
-        what: String,
+    /// Starts `operation` of `client`. `what` names it in failure messages. If it hangs, the test
+    /// fails with `breach`.
+    #[doc(hidden)]
+    pub fn start(
+        clients: Clients,
+        client: usize,
+        what: &str,
         breach: Breach,
         operation: impl FnOnce() -> T + Send + 'static,
     ) -> Self {
         let (sender, done) = unbounded();
         thread::spawn(move || drop(sender.send(operation())));
-        Self { done, what, breach, server }
+        Self { done, client, what: format!("{what} of client {client}"), breach, clients }
     }
 
     /// Whether the operation has ended.
@@ -131,7 +127,25 @@ impl<T: Send + 'static> Pending<T> {
         self.done.recv_timeout(UNHINDERED_LIMIT).unwrap_or_else(|_| {
             let limit = seconds(UNHINDERED_LIMIT);
             let expected = format!("{} to end in under {limit}: {why}", self.what);
-            self.server.fail_after(UNHINDERED_LIMIT, breach, expected, "it still waits")
+            self.clients.world.fail_after(UNHINDERED_LIMIT, breach, expected, "it still waits")
         })
+    }
+
+    /// Like `end`, for any number of calls. Each may take `limit`, counted from now at the earliest.
+    pub fn finish(self, limit: Duration, why: &str) -> T {
+        let began = now();
+        let wait = || self.clients.waits.lock().get(&self.client).cloned();
+        let deadline = |wait: &Wait| wait.since.max(began) + limit;
+        loop {
+            let left = wait().map_or(limit, |it| deadline(&it).saturating_sub(now()));
+            if let Ok(result) = self.done.recv_timeout(left) {
+                return result;
+            }
+            if let Some(wait) = wait().filter(|it| deadline(it) <= now()) {
+                let expected = format!("{} to end in under {}: {why}", self.what, seconds(limit));
+                let hangs = wait.violation(self.client, expected).within(limit);
+                self.clients.world.fail_for_wait(hangs);
+            }
+        }
     }
 }

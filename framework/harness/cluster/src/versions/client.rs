@@ -4,19 +4,29 @@ use lab_history::versions::{Request, describe_found};
 use lab_rules::v_versions::Delivery;
 use lab_rules::{Act, Breach, Violation};
 use labapi::{PutOutcome, Versioned, VersionedStore};
-use labrt_host::now;
+use labrt_host::{Machine, now};
 
 use super::caller::{Caller, Pending};
+use super::clients::Clients;
 use super::recorded_clerk::RecordedClerk;
-use crate::kvsrv::cluster::SingleServer;
 
-/// A client of a [`SingleServer`]. It records each operation, and waits until it has finished.
+/// A client of a store with versions. It records each operation, and waits until it has finished.
 pub struct VersionedClient(Caller<RecordedClerk>);
 
-impl SingleServer {
-    /// Makes a client.
-    pub fn client(&self) -> VersionedClient {
-        VersionedClient(self.add_caller(Breach::CLERK_HANGS, |clerk| clerk))
+impl Clients {
+    /// Gives a new client, which has this number and this machine, the clerk that `make` returns.
+    pub fn versioned(
+        &self,
+        (number, machine): (usize, Machine),
+        make: impl FnOnce() -> Box<dyn VersionedStore> + Send + 'static,
+    ) -> VersionedClient {
+        let clients = self.clone();
+        let make = move || clients.recorded(number, make());
+        VersionedClient(Caller::new(self, (number, machine), self.hang(), make))
+    }
+
+    fn hang(&self) -> Breach {
+        if self.is_replicated { Breach::OPERATION_HANGS } else { Breach::CLERK_HANGS }
     }
 }
 
@@ -34,7 +44,7 @@ impl VersionedClient {
     pub fn get(&mut self, key: &str) -> Option<Versioned> {
         let what = Request::Get.describe(key);
         let key = key.to_owned();
-        self.0.call(what, Breach::CLERK_HANGS, move |clerk| clerk.get(&key))
+        self.0.call(what, self.0.clients.hang(), move |clerk| clerk.get(&key))
     }
 
     /// Reads the version of `key`. It is 0 if there is no such key.
@@ -47,7 +57,7 @@ impl VersionedClient {
         let what = describe_put(key, value, version);
         let key = key.to_owned();
         let value = value.to_owned();
-        self.0.call(what, Breach::CLERK_HANGS, move |clerk| clerk.put(&key, &value, version))
+        self.0.call(what, self.0.clients.hang(), move |clerk| clerk.put(&key, &value, version))
     }
 
     /// Runs `work` while the scenario goes on. `what` names it in failure messages.
@@ -56,8 +66,9 @@ impl VersionedClient {
         what: &str,
         work: impl FnOnce(&mut Self) + Send + 'static,
     ) -> Pending<Self> {
-        let what = format!("{what} of client {}", self.number());
-        Pending::start(self.0.server.clone(), what, Breach::CLERK_HANGS, move || {
+        let clients = self.0.clients.clone();
+        let hang = clients.hang();
+        Pending::start(clients, self.number(), what, hang, move || {
             work(&mut self);
             self
         })
@@ -77,7 +88,8 @@ impl VersionedClient {
         why: &str,
     ) {
         let outcome = self.put(key, value, version);
-        if !expected.contains(&outcome) {
+        let is_excused = outcome == PutOutcome::Maybe && self.0.clients.is_replicated;
+        if !expected.contains(&outcome) && !is_excused {
             self.report_outcome(&describe_put(key, value, version), outcome, expected, why);
         }
     }
@@ -109,7 +121,7 @@ impl VersionedClient {
 
     /// How the network treated the client's last operation.
     fn delivery(&self) -> Delivery {
-        let record = self.0.server.shared.kind.log.lock();
+        let record = self.0.clients.log.lock();
         record.deliveries.get(&self.number()).copied().unwrap_or_default()
     }
 
@@ -145,6 +157,7 @@ impl VersionedClient {
     }
 
     fn report(&self, violation: Violation) {
-        self.0.server.report(violation.by(Act::Answer { client: self.number(), until: now() }));
+        let answer = Act::Answer { client: self.number(), until: now() };
+        self.0.clients.world.check(Err(violation.by(answer)));
     }
 }

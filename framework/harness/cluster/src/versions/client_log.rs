@@ -98,6 +98,7 @@ impl ClientLog {
         let operation = self.history.end(number, answer, now());
         let calls = self.calls.remove(&operation.client).unwrap_or_default();
         operation.has_missed_reply = calls.delivery.has_missed_reply;
+        operation.request_count = calls.requests.len();
         let shown = match (&operation.request, operation.answer()) {
             (Request::Put { version, .. }, Some(Answer::Outcome(PutOutcome::Done))) => {
                 version.saturating_add(1)

@@ -45,6 +45,8 @@ pub struct Operation {
     /// Whether the server may have handled a copy of the request whose reply the clerk did not get
     /// in time.
     pub has_missed_reply: bool,
+    /// The number of requests that the clerk has sent for it. It is 0 until the operation returns.
+    pub request_count: usize,
 }
 
 impl Operation {
@@ -93,8 +95,15 @@ impl History {
     pub fn call(&mut self, client: usize, key: &str, request: Request, now: Duration) -> usize {
         let key = key.to_owned();
         let call = self.next_time(now);
-        let operation =
-            Operation { client, key, request, call, returned: None, has_missed_reply: false };
+        let operation = Operation {
+            client,
+            key,
+            request,
+            call,
+            returned: None,
+            has_missed_reply: false,
+            request_count: 0,
+        };
         self.operations.push(operation);
         self.operations.len() - 1
     }

@@ -14,7 +14,7 @@ fn operation([call, end]: [u64; 2], request: Request, answer: Answer) -> Operati
     let returned = Duration::from_millis(end);
     let key = "k".to_owned();
     let returned = Some((returned, answer));
-    Operation { client: 0, key, request, call, returned, has_missed_reply: false }
+    Operation { client: 0, key, request, call, returned, has_missed_reply: false, request_count: 1 }
 }
 
 fn put(time: [u64; 2], value: &str, version: u64, outcome: PutOutcome) -> Operation {
