@@ -47,6 +47,8 @@ pub use battery::TESTS;
 pub use lab_harness::{Submission, Test};
 pub use labrt_host::heap::CountingAllocator;
 pub use lineup::Lineup;
+#[doc(hidden)]
+pub use scenarios::part_1x_clerks::check_every_version;
 
 /// The main function of a battery binary. Tests `submission` with the arguments of the process.
 pub fn main(submission: Submission) -> ExitCode {

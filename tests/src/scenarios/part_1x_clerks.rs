@@ -9,7 +9,11 @@ const NETWORK_WORKS: &str = "the network works again";
 /// Goal: at each version of a key, only the put with that version changes it. Keys and values may be
 /// any strings.
 pub(crate) fn every_version(lab: &Lab) {
-    let mut client = lab.kvsrv(Net::Reliable).client();
+    check_every_version(&mut lab.kvsrv(Net::Reliable).client());
+}
+
+/// Tries right and wrong versions on new keys. No other client may write meanwhile.
+pub fn check_every_version(client: &mut VersionedClient) {
     let long = "long ".repeat(2000);
     let values = ["a", "", "", "a", " \u{e9}\n", &long];
     for key in ["k", "K", "k ", ""] {

@@ -5,7 +5,7 @@
 //! steps out; `begin_step` returns `None` for a step that must run.
 
 use lab_harness::random::wide::dimensions::SERVERS;
-use lab_harness::random::{Features, Nemesis, Plan, Random, Workload, check_service_logs, pick};
+use lab_harness::random::{Features, Plan, Random, Workload, check_service_logs, pick};
 use lab_harness::rules::seconds;
 use rand::{RngExt, SeedableRng};
 
@@ -65,23 +65,7 @@ fn run(lab: &Lab, snapshot_above: Option<usize>) {
     if servers > 1 && random.random_bool(0.04) {
         long_outage(&cluster, random);
     }
-    let mut nemesis = Nemesis::new(&cluster);
-    nemesis.impose(&plan.conditions);
-    for step in plan.steps.iter().take_while(|_| now() < FAULTS_END) {
-        nemesis.take(step, |target, random| {
-            let client = clients[random.random_range(0..clients.len())].client;
-            let reached = [vec![target], cluster.all_but(target), everyone.clone()];
-            let reached = &reached[pick(random, &[0, 0, 1, 2])];
-            cluster.describe_step(&format!(
-                "client {client} reaches {}",
-                lab_harness::rules::servers(reached)
-            ));
-            cluster.connect_client(client, reached);
-        });
-    }
-    clients.iter().for_each(|it| cluster.connect_client(it.client, &everyone));
-    nemesis.recover(&plan.conditions);
-    nemesis.heal();
+    plan.inject(&cluster, &Vec::from_iter(clients.iter().map(|it| it.client)), FAULTS_END);
     let [loses_leader, is_crash, restarts] = [0.35, 0.4, 0.5].map(|odds| random.random_bool(odds));
     if servers >= 3 && loses_leader && cluster.begin_step().is_none() {
         let leader = cluster.leader_within(AFTER_HEALING, &everyone);

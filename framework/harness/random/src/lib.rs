@@ -30,6 +30,7 @@ mod moves;
 mod nemesis;
 mod network;
 mod plan;
+mod service_faults;
 mod single_server;
 pub mod wide;
 mod workload;

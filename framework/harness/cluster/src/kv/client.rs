@@ -80,6 +80,18 @@ impl KvCluster {
     /// Makes a client that can reach these servers. Its clerk gets an end for every server, in
     /// random order.
     pub fn client(&self, to: &[usize]) -> Client {
+        let ((number, machine), mut ends) = self.add_client_with_ends();
+        self.with_random(|random| ends.shuffle(random));
+        let make_clerk = self.shared.kind.submission.make_clerk;
+        let clerk = self.construct(&machine, move || make_clerk(ends));
+        self.connect_client(number, to);
+        Client::new(self.shared.world.clone(), number, machine, Clerk::Kv(clerk))
+    }
+
+    /// Adds a client that reaches no server yet. Returns its number and its machine, and an end for
+    /// each server in their order.
+    #[doc(hidden)]
+    pub fn add_client_with_ends(&self) -> ((usize, Machine), Vec<ClientEnd>) {
         let (number, machine) = self.add_client();
         let end = |server| {
             let end = self.network().make_end_on(
@@ -92,12 +104,8 @@ impl KvCluster {
             }
             end
         };
-        let mut ends: Vec<ClientEnd> = self.all().map(end).collect();
-        self.with_random(|random| ends.shuffle(random));
-        let make_clerk = self.shared.kind.submission.make_clerk;
-        let clerk = self.construct(&machine, move || make_clerk(ends));
-        self.connect_client(number, to);
-        Client::new(self.shared.world.clone(), number, machine, Clerk::Kv(clerk))
+        let ends = self.all().map(end).collect();
+        ((number, machine), ends)
     }
 
     /// The name of the end through which a client sends to a server. It stays the same when the

@@ -1,7 +1,10 @@
 //! Makes a cluster of key/value servers, and controls it.
 
+use std::sync::Arc;
+
 use lab_rules::SnapshotSource;
-use labapi::{KvServer, State};
+use labapi::{KvServer, Persister, State};
+use labrpc::ClientEnd;
 use labrpc_host::Delay;
 use labrt::time::Duration;
 use labrt_host::{Clock, clock};
@@ -73,15 +76,20 @@ pub type KvCluster = Group<Kv>;
 pub struct Kv {
     pub(super) submission: KvSubmission,
     pub(super) client_latency: Option<Delay>,
+    make_server: Arc<MakeServer>,
     snapshot_above: Option<usize>,
 }
+
+/// The constructor of a server, with the parameters of [`KvServer::make`].
+type MakeServer =
+    dyn Fn(Vec<ClientEnd>, usize, Arc<Persister>, Option<usize>) -> Arc<dyn KvServer> + Send + Sync;
 
 impl GroupKind for Kv {
     type Server = dyn KvServer;
 
     fn start(group: &KvCluster, server: usize) {
-        let Kv { submission, snapshot_above, .. } = &group.shared.kind;
-        let make_server = submission.make_server;
+        let Kv { make_server, snapshot_above, .. } = &group.shared.kind;
+        let make_server = make_server.clone();
         let snapshot_above = *snapshot_above;
         group.begin_incarnation(server, |_, _| {
             move |peers, persister| {
@@ -103,23 +111,34 @@ impl GroupKind for Kv {
 
 impl Lab {
     /// Makes a group of key/value servers, starts them, and connects them.
-    pub fn kv_cluster(&self, mut setup: KvSetup) -> KvCluster {
-        if !self.supports(Capability::Snapshots) {
-            setup.snapshot_above = None;
-        }
-        let Some(submission) = self.submission.kv else {
+    pub fn kv_cluster(&self, setup: KvSetup) -> KvCluster {
+        self.kv_cluster_from(setup, Arc::new(self.submitted_kv().make_server))
+    }
+
+    fn submitted_kv(&self) -> KvSubmission {
+        self.submission.kv.unwrap_or_else(|| {
             labrt_host::fail(
                 "this battery was built without a key/value service\n\
                  `Submission::with_kv` in tests/tests/battery.rs binds one",
             )
-        };
+        })
+    }
+
+    /// Like [`kv_cluster`](Self::kv_cluster), with the servers that `make_server` returns.
+    #[doc(hidden)]
+    pub fn kv_cluster_from(&self, mut setup: KvSetup, make_server: Arc<MakeServer>) -> KvCluster {
+        if !self.supports(Capability::Snapshots) {
+            setup.snapshot_above = None;
+        }
+        let submission = self.submitted_kv();
         let is_modelled = clock() == Some(Clock::Virtual) && setup.net == Net::Reliable;
         let client_latency = is_modelled.then(|| {
             let times =
                 setup.clients * setup.snapshot_above.map_or(SLOWER_WITHOUT_SNAPSHOTS, |_| 1);
             Delay::uniform(LATENCY_MIN * times, LATENCY_MAX * times)
         });
-        let kv = Kv { submission, client_latency, snapshot_above: setup.snapshot_above };
+        let kv =
+            Kv { submission, client_latency, make_server, snapshot_above: setup.snapshot_above };
         self.set_network(setup.net, Delay::uniform(LATENCY_MIN, LATENCY_MAX));
         // The harness cannot see when the service makes a snapshot.
         let cluster = self.add_group(kv, None, setup.servers, SnapshotSource::Submission);

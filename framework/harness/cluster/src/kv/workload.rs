@@ -33,6 +33,22 @@ impl KvSetup {
         cluster.sleep_ms(5000);
         stop.set();
 
+        self.end_round(cluster, partitions);
+
+        for (me, client) in clients.into_iter().enumerate() {
+            let appended = client.join().expect("a client ends");
+            let key = &me.to_string();
+            let value = main.get(key);
+            if self.keys == Keys::Own {
+                main.check_appends(key, &value, me as u32, appended);
+            }
+        }
+        self.check_saved(cluster);
+    }
+
+    /// Heals the `partitions`, which must have been told to stop. If this setup has crashes, all
+    /// servers then crash, and start again a second later.
+    pub fn end_round(&self, cluster: &KvCluster, partitions: Option<JoinHandle<()>>) {
         if let Some(partitions) = partitions {
             partitions.join().expect("partitions end");
             cluster.connect_all();
@@ -45,15 +61,10 @@ impl KvSetup {
             cluster.all().for_each(|server| cluster.start_server(server));
             cluster.connect_all();
         }
+    }
 
-        for (me, client) in clients.into_iter().enumerate() {
-            let appended = client.join().expect("a client ends");
-            let key = &me.to_string();
-            let value = main.get(key);
-            if self.keys == Keys::Own {
-                main.check_appends(key, &value, me as u32, appended);
-            }
-        }
+    /// Checks that the saved logs are small, or that there is no snapshot if this setup wants none.
+    pub fn check_saved(&self, cluster: &KvCluster) {
         match self.snapshot_above {
             Some(above) => cluster.check_log_bytes(above),
             None => cluster.check_no_snapshot(),
