@@ -4,7 +4,7 @@ use std::fmt;
 
 use labgob::Value;
 
-use crate::fields::{Field, Fields, find, first_bytes, number, unwrapped};
+use crate::fields::{Field, Fields, find, first_bytes, is_negative, number, unwrapped};
 use crate::names::is_named_pre_vote;
 
 /// An index of the log (the first is 1), and the term of the entry there.
@@ -169,7 +169,7 @@ fn vote<'a>(fields: &Fields<'a>) -> Option<Request<'a>> {
 fn append<'a>(fields: &Fields<'a>) -> Option<Request<'a>> {
     let prev = entry_id(fields, Field::PrevLogIndex, Field::PrevLogTerm)?;
     let entries = match fields.value(Field::Entries).map(unwrapped) {
-        Some(entries) if entries.is_none() => Vec::new(),
+        Some(entries) if entries.is_none() || is_placeholder(entries) => Vec::new(),
         Some(entries) => entries.elements()?.map(Entry::read).collect(),
         None if has_payload(fields) => return None,
         // A heartbeat may have a type of its own.
@@ -182,6 +182,13 @@ fn append<'a>(fields: &Fields<'a>) -> Option<Request<'a>> {
         extra_number: fields.has_extras().then(|| fields.extra_number_max()),
         entries,
     }))
+}
+
+/// Whether `entries` is a single entry with a negative term. Some solutions mark a heartbeat that way.
+fn is_placeholder(entries: Value<'_>) -> bool {
+    let Some(mut entries) = entries.elements() else { return false };
+    let term = entries.next().and_then(|first| find(first, "term"));
+    term.is_some_and(|it| it.as_u64().is_none() && is_negative(it)) && entries.next().is_none()
 }
 
 fn snapshot<'a>(fields: &Fields<'a>) -> Option<Request<'a>> {

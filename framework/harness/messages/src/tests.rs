@@ -199,3 +199,30 @@ fn after_a_named_pre_vote_the_first_election_is_no_guess() {
     known.read_sent(0, 1, "pre_vote", &Fields::parse(&request));
     assert!(matches!(known.read("request_vote", &Fields::parse(&request)), Request::Vote { .. }));
 }
+
+#[test]
+fn only_a_lone_entry_with_a_negative_term_marks_a_heartbeat() {
+    #[derive(Serialize)]
+    struct Signed {
+        term: i64,
+        command: i64,
+    }
+    #[derive(Serialize)]
+    struct Append {
+        term: u64,
+        prev_log_index: u64,
+        prev_log_term: u64,
+        leader_commit: u64,
+        entries: Vec<Signed>,
+    }
+    let count = |terms: &[i64]| {
+        let entries = terms.iter().map(|&term| Signed { term, command: -1 }).collect();
+        let append =
+            Append { term: 2, prev_log_index: 0, prev_log_term: 0, leader_commit: 0, entries };
+        match Request::read("append_entries", &encoded(&append)) {
+            Request::Append(args) => args.entries.len(),
+            _ => panic!("{terms:?} are in an AppendEntries"),
+        }
+    };
+    assert_eq!([count(&[-1]), count(&[0]), count(&[2]), count(&[-1, 2])], [0, 1, 1, 2]);
+}
