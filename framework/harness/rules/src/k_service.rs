@@ -97,6 +97,26 @@ breaches! {
         "a read returns text that no client has written to that key";
     WRITE_MISSING: Harm, fits ["K9", "K2", "K1", "K3", "K4", "K5", "K8"], follows Actor,
         "a read lacks a write that was acknowledged before it", family WRITE_MISSING, moves LOSES;
+
+    // MIT's present edition has a replicated state machine, and a store with versions on top of it.
+    WRONG_RESULT: Harm, proves ["K2", "K4"], follows Actor,
+        "`Submit` returns `OK` without the result of its own operation";
+    RESULT_MISSED: Limit, suggests ["L2", "K2"], follows Actor,
+        "`Submit` misses the result of its operation, although its server still leads",
+        hint "register the waiter before the result can arrive: hold your lock from `start` until then";
+    SUBMIT_GIVES_UP: Limit + own_limit, suggests ["K2"], follows Actor,
+        "`Submit` gives up too soon",
+        hint "wait until the entry is applied or the leadership is lost; MIT's tests allow no short timeout";
+    SUBMIT_HANGS: Limit, suggests ["K2", "C4"], follows Actor,
+        "`Submit` does not succeed or return", family HANG;
+    STATE_MACHINES_DIFFER: Harm, suggests ["K8", "N8", "K5", "C3"], follows Nothing,
+        "a state machine skips or repeats an operation";
+    STATE_MACHINE_BEHIND: Limit, fits ["C4", "K8", "N6"], follows Actor,
+        "a state machine does not catch up";
+    PUT_IN_DOUBT: Limit + own_limit, suggests ["K2", "V6"], follows Actor,
+        "without any fault, a put takes effect but ends as `Maybe`";
+    STORE_NOT_LINEARIZABLE: Harm, fits ["K2", "K1", "K8", "K5", "K9", "V2", "V5"], follows Actor,
+        "the history is not linearizable: no order of the gets and puts explains an answer";
 }
 
 /// Reads a key again, and returns the violation that explains why the value lacks this append.

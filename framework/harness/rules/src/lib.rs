@@ -75,7 +75,9 @@ pub use quorum::Quorum;
 pub use role::Role;
 pub use standstill::Standstill;
 use violation::before_crash;
-pub use violation::{Act, Moment, Violation, check_at_most, servers, shown, term_in_reply};
+pub use violation::{
+    Act, Moment, Violation, WitnessedStep, check_at_most, servers, shown, term_in_reply,
+};
 
 /// The result of a check.
 pub type Check = Result<(), Violation>;

@@ -51,6 +51,22 @@ struct ForReport {
     moments: Vec<Moment>,
     /// The text of the write that a read has lost or doubled.
     write: Option<String>,
+    /// The steps that have led to the violation, if the check has seen them itself.
+    steps: Vec<WitnessedStep>,
+}
+
+/// A step of a server that only a check can see, such as a call of the test's state machine.
+#[doc(hidden)]
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct WitnessedStep {
+    /// The server's number in its group.
+    pub server: usize,
+    /// Its time.
+    pub at: Duration,
+    /// Its sentence in the trail.
+    pub text: String,
+    /// Its line of the submission, as `file:line`.
+    pub source: Option<String>,
 }
 
 /// A time that the text of a violation mentions, with the server or client that acted then.
@@ -344,6 +360,19 @@ impl Violation {
         let label = label.map(|label| format!("these are servers of {label}"));
         facts.extend(label.map(|text| Fact::new(FactKind::Setting, text)));
         facts
+    }
+
+    /// Adds the `steps` to the trail of the violation. The last one is the most suspicious.
+    #[doc(hidden)]
+    pub fn after_steps(mut self, steps: Vec<WitnessedStep>) -> Self {
+        self.report.steps = steps;
+        self
+    }
+
+    /// The steps of [`after_steps`](Self::after_steps).
+    #[doc(hidden)]
+    pub fn steps(&self) -> &[WitnessedStep] {
+        &self.report.steps
     }
 
     /// Attributes the violation to `act`, unless it already has an act.

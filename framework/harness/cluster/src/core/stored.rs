@@ -49,7 +49,7 @@ impl World {
 impl<K: GroupKind> Group<K> {
     /// Checks that no server has saved more than `most` bytes of Raft state. The servers get some
     /// time to shrink it, because they can only remove entries that they have applied.
-    pub(crate) fn check_raft_state_bytes(&self, most: usize, breach: Breach, expected: &str) {
+    pub fn check_raft_state_bytes(&self, most: usize, breach: Breach, expected: &str) {
         self.check_size(StateSize::whole, most, breach, expected);
     }
 

@@ -132,6 +132,10 @@ impl<'a> FailedRun<'a> {
         if self.findings.groups.len() <= group.0 {
             return;
         }
+        for step in violation.steps() {
+            let server = Party::Server(ServerId { group, number: step.server });
+            self.add_sentence(server, step.at, step.text.clone(), step.source.clone());
+        }
         match breach.trail {
             // The usual trails for a lack of progress count a majority of all servers, which is
             // wrong if the voters can change.

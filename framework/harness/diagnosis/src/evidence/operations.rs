@@ -14,7 +14,6 @@ use labrt_host::Operation as Wait;
 use super::failed_run::{FailedRun, Strength};
 use super::steps::Line;
 use super::text::{AT_ONCE, span};
-use super::writes::written;
 use crate::rule_id::RuleId::*;
 
 /// A handler or a clerk that has done nothing for this long is stuck.
@@ -99,6 +98,9 @@ impl<'a> FailedRun<'a> {
             return;
         }
         let Some(call) = last else { return };
+        if violation.breach == Breach::REFUSED_BUT_APPLIED && operation.input().is_some() {
+            return self.explain_refusal(operation, call);
+        }
         let is_query = matches!(operation.request, ClientRequest::Query(_));
         if is_query && !is_without_log && self.explain_history(call.to).is_some() {
             return;
@@ -148,7 +150,7 @@ impl<'a> FailedRun<'a> {
         }
         let is_missing = |it: &&Operation| {
             it.called < self.at
-                && written(it).is_some_and(|(_, text)| Some(text) == violation.write())
+                && it.written().is_some_and(|(_, text)| Some(text) == violation.write())
         };
         let Some(write) = self.trace.operations.iter().rfind(is_missing) else { return true };
         let acknowledged = self.calls_of(write).into_iter().rfind(|call| call.delivered.is_some());
@@ -262,7 +264,6 @@ impl<'a> FailedRun<'a> {
             let text = format!(
                 "{name} sent index {index} while it handled this request, which took {took}"
             );
-
             return self.add_timeless_sentence(last.to, text, None);
         }
         let mut text = format!("that took {took}, and {name} sent no new entry meanwhile");

@@ -13,7 +13,7 @@ use lab_trace::{ActionKind, Call, Fields, Operation, Turn};
 
 use super::failed_run::{FailedRun, Strength};
 use super::service_states::{Reset, ServiceSections};
-use super::writes::{contains, written};
+use super::writes::contains;
 use crate::rule_id::RuleId::{self, *};
 
 /// A written value, and its way through the states of all servers.
@@ -53,7 +53,7 @@ fn count_in(fields: &Fields, label: &str, text: &str) -> usize {
 impl<'a> FailedRun<'a> {
     /// The journey of `write` up to the answer of `read`. `None` if the states do not show it.
     pub(super) fn trace_value(&mut self, write: &'a Operation, read: &Call) -> Option<Journey<'a>> {
-        let (key, text) = written(write).filter(|(_, text)| !text.is_empty())?;
+        let (key, text) = write.written().filter(|(_, text)| !text.is_empty())?;
         let key = format!("{key:?}");
         let history = self.trace.states.as_ref()?;
         let sections = self.service_sections(read.to, |field| field.contains(&key))?;

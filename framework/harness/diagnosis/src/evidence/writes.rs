@@ -25,7 +25,7 @@ impl<'a> FailedRun<'a> {
     /// Follows the write that `read` is wrong about. Returns whether that write explains the answer.
     pub(super) fn follow_write(&mut self, read: &Operation, violation: &Violation) -> bool {
         let wanted = read.input().map(|input| input.key.as_str()).zip(violation.write());
-        let is_it = |it: &&Operation| Some(it.called) < read.returned && written(it) == wanted;
+        let is_it = |it: &&Operation| Some(it.called) < read.returned && it.written() == wanted;
         let writes: Vec<_> = self.trace.operations.iter().filter(is_it).collect();
         let answer = self.calls_of(read).into_iter().rfind(|call| call.delivered.is_some());
         let (&[.., write], Some(answer), Some(_)) = (&writes[..], answer, wanted) else {
@@ -41,7 +41,7 @@ impl<'a> FailedRun<'a> {
         // Some tests write the same values again, after a put has cleared the key.
         let clears = |it: &Operation| {
             it.input().is_some_and(|it| matches!(it.action, Request::Put(_)))
-                && written(it).map(|(key, _)| key) == wanted.map(|(key, _)| key)
+                && it.written().map(|(key, _)| key) == wanted.map(|(key, _)| key)
                 && it.returned.is_some_and(|at| at <= write.called)
                 && writes.iter().rev().nth(1).is_some_and(|earlier| earlier.called < it.called)
         };
@@ -68,9 +68,19 @@ impl<'a> FailedRun<'a> {
         true
     }
 
+    /// Explains a refused put that has taken effect. The clerk has misjudged its `last` reply.
+    pub(super) fn explain_refusal(&mut self, put: &Operation, last: &Call) {
+        self.add_write(put);
+        if let Some(copy) = self.copies(put).first() {
+            self.add_copy("the put is in the log", *copy);
+        }
+        self.add_exchange("the clerk returned after", last);
+        self.timeline.focus_on(self.sending_line(last));
+    }
+
     /// The entries that a request for this write has made, in the order in which they were first sent.
     fn copies(&self, write: &Operation) -> Vec<Logged<'a>> {
-        let Some((key, value)) = written(write) else { return Vec::new() };
+        let Some((key, value)) = write.written() else { return Vec::new() };
         let texts = [key, value].map(|text| labgob::to_bytes(&text).unwrap_or_default());
         let calls = self.calls_of(write);
         let mut copies = Vec::new();
@@ -179,15 +189,6 @@ impl<'a> FailedRun<'a> {
         } else if self.trace.entries.is_empty() && tries.len() > 1 {
             self.clue(&[K3], Strength::Sign, "the write was sent more than once");
         }
-    }
-}
-
-/// The key and the value of a write.
-pub(super) fn written(operation: &Operation) -> Option<(&str, &str)> {
-    let input = operation.input()?;
-    match &input.action {
-        Request::Get => None,
-        Request::Put(value) | Request::Append(value) => Some((&input.key, value)),
     }
 }
 

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use lab_cluster::{AskedFor, ClientRequest, Event};
-use lab_history::KvInput;
+use lab_history::{Action, KvInput};
 use lab_messages::{GroupIndex, Members, Parties, Party, ServerId};
 use lab_report::{EventId, SectionId};
 use lab_rules::voters::ServerSet;
@@ -151,6 +151,7 @@ pub struct Operation {
     pub client: usize,
     /// The request to its clerk.
     pub request: ClientRequest,
+    pub(super) input: Option<KvInput>,
     /// The time at which the operation was called.
     pub called: Duration,
     /// The event of its call.
@@ -206,9 +207,15 @@ impl Trace {
 impl Operation {
     /// The key/value request. `None` unless the operation is for a key/value service with a log.
     pub fn input(&self) -> Option<&KvInput> {
-        match &self.request {
-            ClientRequest::Kv(input) => Some(input),
-            _ => None,
+        self.input.as_ref()
+    }
+
+    /// The key and the value, if it is a write to such a service.
+    pub fn written(&self) -> Option<(&str, &str)> {
+        let input = self.input()?;
+        match &input.action {
+            Action::Get => None,
+            Action::Put(value) | Action::Append(value) => Some((&input.key, value)),
         }
     }
 

@@ -2,7 +2,8 @@
 
 use std::time::Duration;
 
-use lab_cluster::{Event, ServerEvent};
+use lab_cluster::{ClientRequest, Event, ServerEvent};
+use lab_history::{KvInput, versions};
 use lab_messages::{AppendArgs, EntryId, Party, Request, Rpc, Transit, sender};
 use lab_record::Variables;
 use lab_report::EventId;
@@ -101,6 +102,7 @@ impl Trace {
                 let request = request.clone();
                 self.operations.push(Operation {
                     client,
+                    input: self.input_of(&request),
                     request,
                     called: now(),
                     event: self.this_event(),
@@ -128,6 +130,20 @@ impl Trace {
             _ => Party::Test,
         };
         self.push_event(party, Entry::Cluster(Box::new(event), place));
+    }
+
+    /// The request as a read or a write of a service with a log, whatever version it names.
+    fn input_of(&self, request: &ClientRequest) -> Option<KvInput> {
+        match request {
+            ClientRequest::Kv(input) => Some(input.clone()),
+            ClientRequest::Versioned(key, request) if self.groups.iter().any(|it| it.has_raft) => {
+                Some(match request {
+                    versions::Request::Get => KvInput::get(key),
+                    versions::Request::Put { value, .. } => KvInput::put(key, value),
+                })
+            }
+            _ => None,
+        }
     }
 
     pub(super) fn see_snapshot(&mut self, bytes: &[u8]) {
