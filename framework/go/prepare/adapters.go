@@ -49,9 +49,10 @@ func (s *solution) adapters(a *api) (map[string][]byte, error) {
 	}
 	services := map[string]any{}
 	for _, service := range s.services {
-		name := service.kind.name
-		services[name] = s.namesForService(service)
-		addToPackage(service.types, name, services[name])
+		if name := service.kind.name; s.isTested(service) {
+			services[name] = s.namesForService(service)
+			addToPackage(service.types, name, services[name])
+		}
 	}
 	names["Services"] = services
 	add(adapterPrefix+"main.go", "main", names)
@@ -72,7 +73,9 @@ func (s *solution) namesForService(v *service) map[string]any {
 	names := map[string]any{
 		"Path":       v.path,
 		"Handlers":   handlers(v.server),
+		"HasRaft":    v.kind.hasRaft,
 		"RaftField":  v.raftField,
+		"Registered": s.registeredByTester(v),
 		"Line":       s.lineOf(v.pkg, v.kind.constructor),
 		"RPCPath":    path.Join(copyModule, rpcFolder),
 		"TesterPath": path.Join(copyModule, testerFolder),
@@ -94,6 +97,7 @@ func (s *solution) namesForRaft(a *api) map[string]any {
 		"PersisterPath":   a.persister.Obj().Pkg().Path(),
 		"State":           a.state.Name(),
 		"Snapshot":        a.snapshot.Name(),
+		"HasSizeFlag":     a.sizeFlag() != nil,
 		"HasKill":         method(a.raft, "Kill") != nil,
 		"HasSnapshots":    a.hasSnapshots(),
 		"HasSnapshotTerm": member(a.applyMsg, "SnapshotTerm") != nil,

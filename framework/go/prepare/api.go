@@ -91,6 +91,14 @@ func (s *solution) writesStorage(a *api, candidate *types.Func) bool {
 	return false
 }
 
+// sizeFlag returns the variable in which the tester of 2026 passes maxraftstate to a server, or nil.
+func (a *api) sizeFlag() types.Object {
+	if flag, isVariable := a.persister.Obj().Pkg().Scope().Lookup("MaxRaftState").(*types.Var); isVariable {
+		return flag
+	}
+	return nil
+}
+
 func (a *api) isPersister(o types.Object) bool { return a.persister != nil && o == a.persister.Obj() }
 
 // hasSnapshots reports whether Raft has the snapshot interface of 2021 and later.

@@ -39,6 +39,9 @@ func (s *solution) describe(a *api) *description {
 	}
 	for _, service := range s.services {
 		d.Methods = append(d.Methods, s.describeMethods(service.server)...)
+		if service.kind == rsm && s.isTested(service) {
+			d.Methods = append(d.Methods, rpcMethod{Service: "RSM", Name: "Submit"}) // see lab.ServeSubmit
+		}
 	}
 	for _, p := range s.packages {
 		for _, f := range p.ownFiles() {
@@ -61,7 +64,8 @@ func (s *solution) edition(a *api) int {
 		}
 		return 2025
 	}
-	isRecent := a.persister.Obj().Pkg().Name() == "tester"
+	// The first copies of 2025 still have the Persister in package raft.
+	isRecent := a.persister.Obj().Pkg().Name() == "tester" || rsm.folderIn(s.root) != "" && kvraft.folderIn(s.root) == ""
 	switch {
 	case isRecent && (method(a.persister, "Checkpoint") != nil || method(a.raft, "Kill") == nil):
 		return 2026

@@ -48,6 +48,30 @@ func (s *solution) reachableFrom(queue []types.Object) (functions []*types.Func)
 	return functions
 }
 
+// registeredByTester returns the types of rsm that its tester registers with gob, such as Op.
+func (s *solution) registeredByTester(v *service) (registered []types.Object) {
+	if v.kind != rsm || !s.isTested(v) {
+		return nil
+	}
+	for _, f := range v.files {
+		for _, call := range source.All[*ast.CallExpr](f.Syntax) {
+			if !f.isTester || !s.isRegistration(call) {
+				continue
+			}
+			if literal, isLiteral := call.Args[0].(*ast.CompositeLit); isLiteral {
+				if o := s.objectOf(literal.Type); o != nil && o.Parent() == v.types.Scope() {
+					registered = append(registered, o)
+				}
+			}
+		}
+	}
+	// A copy of the solution may lack the tester.
+	if op := v.types.Scope().Lookup("Op"); registered == nil && op != nil {
+		return []types.Object{op}
+	}
+	return registered
+}
+
 func (s *solution) isRegistration(call *ast.CallExpr) bool {
 	selector, isSelector := call.Fun.(*ast.SelectorExpr)
 	if !isSelector {

@@ -34,6 +34,14 @@ var (
 		name: "kvraft", folders: []string{"kvraft"}, hasRaft: true,
 		constructor: "StartKVServer", params: []string{"servers", "me", "persister", "maxraftstate"},
 	}
+	rsm = &serviceKind{
+		name: "rsm", folders: []string{"kvraft1/rsm"}, hasRaft: true,
+		constructor: "MakeRSM", params: []string{"servers", "me", "persister", "maxraftstate", "sm"},
+	}
+	kvraft1 = &serviceKind{
+		name: "kvraft1", folders: []string{"kvraft1"}, hasRaft: true, base: rsm,
+		constructor: "StartKVServer", params: []string{"servers", "gid", "me", "persister", "maxraftstate"},
+	}
 	shardctrler = &serviceKind{
 		name: "shardctrler", folders: []string{"shardctrler", "shardmaster"}, hasRaft: true,
 		constructor: "StartServer", params: []string{"servers", "me", "persister"},
@@ -43,7 +51,7 @@ var (
 		constructor: "StartServer", params: []string{"servers", "me", "persister", "maxraftstate", "gid", "ctrlers", "make_end"},
 	}
 
-	serviceKinds = []*serviceKind{kvsrv, lock, kvraft, shardctrler, shardkv}
+	serviceKinds = []*serviceKind{kvsrv, lock, kvraft, rsm, kvraft1, shardctrler, shardkv}
 )
 
 // The package with the messages and the errors of kvsrv1.
@@ -105,21 +113,36 @@ func (v *service) findServer(a *api) error {
 	switch v.kind {
 	case lock:
 		return nil
-	case kvsrv:
-		server := v.types.Scope().Lookup("KVServer")
-		if server == nil {
+	case kvsrv, kvraft1:
+		// The constructor returns a list of interfaces, so it does not name the server's type.
+		if v.server = v.typeWithHandlers(); v.server == nil {
 			return problemf("interface", "package %s has no type `KVServer`", v.types.Name())
 		}
-		result = server.Type()
+		return nil
 	}
 	if v.server = named(result); v.server == nil {
 		return missing
 	}
-	if v.kind.hasRaft {
+	if v.kind != rsm {
 		v.raftField = raftFieldOf(v.server, a.raft)
 	}
 	return nil
 }
+
+// typeWithHandlers returns KVServer, or else the first type of the package that has RPC handlers.
+func (v *service) typeWithHandlers() *types.Named {
+	for _, name := range append([]string{"KVServer"}, v.types.Scope().Names()...) {
+		declared, isType := v.types.Scope().Lookup(name).(*types.TypeName)
+		if isType && (name == "KVServer" || declared.Exported() && len(handlers(named(declared.Type()))) > 0) {
+			return named(declared.Type())
+		}
+	}
+	return nil
+}
+
+// isTested reports whether the host starts the servers of this service. An rsm inside kvraft1 is only
+// a library.
+func (s *solution) isTested(v *service) bool { return v.kind != rsm || s.service(kvraft1) == nil }
 
 func raftFieldOf(server, raft *types.Named) string {
 	// The controller's tester uses this method, and the others use the field.

@@ -96,7 +96,7 @@ func (s *solution) usesMissingMember(body *ast.BlockStmt) bool {
 // redirectCalls sends the calls of a tester.Clnt through the battery's network.
 func (s *solution) redirectCalls(found stubs) {
 	clnt := s.testerType("Clnt")
-	if clnt == nil || s.service(kvsrv) == nil {
+	if clnt == nil || s.service(kvsrv) == nil && s.service(kvraft1) == nil {
 		return
 	}
 	call := method(clnt, "Call")

@@ -45,7 +45,7 @@ func isTester(f *file) bool {
 	})
 	for _, spec := range source.All[*ast.TypeSpec](f.Syntax) {
 		name := strings.ToLower(spec.Name.Name)
-		if name == "rfsrv" || name == "rfproxy" || usesTesting && (name == "config" || name == "test" || name == "testkv") {
+		if slices.Contains([]string{"rfsrv", "rfproxy", "rsmsrv", "rsmproxy"}, name) || usesTesting && (name == "config" || name == "test" || name == "testkv") {
 			return true
 		}
 	}
@@ -59,6 +59,12 @@ func (s *solution) dropTester(a *api) {
 	var needed []types.Object
 	if a.raft != nil {
 		needed = append(needed, a.persister.Obj().Pkg().Scope().Lookup("MakePersister"))
+		if flag := a.sizeFlag(); flag != nil {
+			needed = append(needed, flag)
+		}
+	}
+	for _, service := range s.services {
+		needed = append(needed, s.registeredByTester(service)...)
 	}
 	isKept := map[ast.Decl]bool{}
 	keep := func(f *file, decl ast.Decl) {

@@ -61,6 +61,13 @@ func (s *solution) addUnwrittenService(v *service, parts map[string]string) {
 	case kvraft:
 		require(slices.ContainsFunc(uses, isFrom(labrpcPath, "Call")), "3A", "the clerk calls no server")
 		require(usesSnapshots, "3B", "the service does not use snapshots")
+	case rsm:
+		require(!s.ignoresLastParam(method(v.server, "Submit")), "3S", "`Submit` does not use its request")
+		require(usesFunction("Restore"), "3B", "rsm never calls `Restore`")
+	case kvraft1:
+		require(replies, "3A", "no handler uses its reply")
+		require(usesFunction("Call"), "3A", "the clerk calls no server")
+		require(!s.ignoresLastParam(method(v.server, "Restore")), "3B", "`Restore` does not use its data")
 	case shardctrler:
 		require(replies, "4A", "no handler uses its reply")
 	case shardkv:

@@ -12,8 +12,10 @@ type Setup struct {
 	Peers            []*labrpc.ClientEnd
 	Me, MaxRaftState int
 	State, Snapshot  []byte
-	// Only the sharded service uses these: its group ID, and the numbers of two host handles.
-	Group, controller, directory int
+	// The group ID of a sharded service.
+	Group int
+	// The numbers of further host handles, whose meaning depends on the service.
+	handles [2]int
 }
 
 // Raft is a server of any edition. The methods that it lacks are nil.

@@ -70,8 +70,10 @@ func serve() {
 	case callSnapshot:
 		raft.Snapshot(host.Int(1), host.Bytes(0))
 	case callKill:
-		if raft.Kill != nil {
-			raft.Kill()
+		// The course's tester kills a server only once, so Kill may close a channel.
+		if kill := raft.Kill; kill != nil {
+			raft.Kill = nil
+			kill()
 		}
 	case callReceive:
 		receive()
@@ -106,8 +108,7 @@ func readSetup() Setup {
 		Me:           host.Int(3),
 		MaxRaftState: host.Int(4),
 		Group:        host.Int(5),
-		controller:   host.Int(6),
-		directory:    host.Int(7),
+		handles:      [2]int{host.Int(6), host.Int(7)},
 		State:        host.Bytes(0),
 		Snapshot:     host.Bytes(1),
 	}

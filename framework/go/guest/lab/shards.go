@@ -44,7 +44,7 @@ func (c ControllerClerk) serve(call int) {
 }
 
 // Controllers returns the argument `ctrlers` of shardkv's constructors.
-func (s Setup) Controllers() []*labrpc.ClientEnd { return labrpc.ControllerEnds(s.controller) }
+func (s Setup) Controllers() []*labrpc.ClientEnd { return labrpc.ControllerEnds(s.handles[0]) }
 
 // MakeEnd returns the argument `make_end` of shardkv's constructors.
 func (s Setup) MakeEnd() func(string) *labrpc.ClientEnd {
@@ -53,7 +53,7 @@ func (s Setup) MakeEnd() func(string) *labrpc.ClientEnd {
 	return func(server string) *labrpc.ClientEnd {
 		if _, isKnown := handles[server]; !isKnown {
 			host.PutString(server)
-			runtime.LabRequest(runtime.LabRPC, int64(s.directory))
+			runtime.LabRequest(runtime.LabRPC, int64(s.handles[1]))
 			handles[server] = host.Int(0)
 		}
 		return labrpc.Ends(handles[server], 1)[0]

@@ -3,8 +3,8 @@
 package lab
 
 import (
-	"reflect"
 	"runtime"
+	"strconv"
 
 	"raftlab/guest/host"
 	"raftlab/guest/labrpc"
@@ -18,7 +18,7 @@ type Answer struct {
 	Err     string
 }
 
-// VersionedClerk is a client of kvsrv1.
+// VersionedClerk is a client of kvsrv1 or kvraft1.
 type VersionedClerk struct {
 	Get func(key string) Answer
 	Put func(key, value string, version uint64) Answer
@@ -69,54 +69,33 @@ func (s Store) request() Answer {
 	return Answer{Err: host.String(0), Value: host.String(1), Version: uint64(host.Int(0))}
 }
 
-// endsOfClients maps each tester.Clnt to its ClientEnd.
-var endsOfClients map[any]*labrpc.ClientEnd
+// endsOfClients maps each tester.Clnt to its ends, by the names of their servers.
+var endsOfClients map[any]map[string]*labrpc.ClientEnd
 
-// NewClnt returns a tester.Clnt whose calls go through this end.
-func NewClnt[C any](end *labrpc.ClientEnd) *C {
+// NewClnt returns a tester.Clnt whose calls go through these ends, and the names of their servers.
+func NewClnt[C any](ends []*labrpc.ClientEnd) (clnt *C, servers []string) {
 	if endsOfClients == nil {
-		endsOfClients = map[any]*labrpc.ClientEnd{}
+		endsOfClients = map[any]map[string]*labrpc.ClientEnd{}
 	}
 	// The extra byte gives each Clnt its own address, even if C is an empty type.
-	clnt := &new(struct {
+	clnt = &new(struct {
 		value C
 		_     byte
 	}).value
-	endsOfClients[clnt] = end
-	return clnt
+	endsOfClients[clnt] = map[string]*labrpc.ClientEnd{}
+	for i, end := range ends {
+		// The course's tester names a server by its group and its index.
+		servers = append(servers, "server-0-"+strconv.Itoa(i))
+		endsOfClients[clnt][servers[i]] = end
+	}
+	return clnt, servers
 }
-
-// ServerName is the name of the only server, as in the course's tester.
-const ServerName = "server-0-0"
 
 // CallThrough is the body of tester.Clnt.Call.
 func CallThrough(clnt any, server, method string, args, reply any) bool {
-	if server != ServerName {
-		panic("the clerk calls the server `" + server + "`, but `MakeClerk` got the name `" + ServerName + "`")
+	end := endsOfClients[clnt][server]
+	if end == nil {
+		panic("the clerk calls the server `" + server + "`, but `MakeClerk` did not get that name")
 	}
-	return endsOfClients[clnt].Call(method, args, reply)
-}
-
-// StartSingle calls kvsrv1's constructor, and returns the server among its services. The signature differs
-// between the editions, and a single server has no use for the parameters.
-func StartSingle[S any](constructor any) *S {
-	function := reflect.ValueOf(constructor)
-	arguments := make([]reflect.Value, function.Type().NumIn())
-	for i := range arguments {
-		parameter := function.Type().In(i)
-		arguments[i] = reflect.Zero(parameter)
-		if parameter.Kind() == reflect.Pointer {
-			arguments[i] = reflect.New(parameter.Elem())
-		}
-	}
-	services := function.Call(arguments)[0]
-	if services.Kind() != reflect.Slice {
-		services = reflect.ValueOf([]any{services.Interface()})
-	}
-	for i := range services.Len() {
-		if server, isServer := services.Index(i).Interface().(*S); isServer {
-			return server
-		}
-	}
-	panic("`StartKVServer` does not return the server")
+	return end.Call(method, args, reply)
 }

@@ -30,6 +30,8 @@ type Constant struct {
 type Writer struct {
 	// The structs of packages whose paths begin with this are the solution's. Others are left out.
 	Module string
+	// A struct of another package that is shown too.
+	Foreign reflect.Type
 	// Further types that are left out, such as the Persister.
 	Hidden    []reflect.Type
 	Constants []Constant
@@ -58,7 +60,7 @@ func (w *Writer) shows(t reflect.Type) bool {
 		// Do not recurse into a named type, which may have itself as its element.
 		return t.Name() != "" || w.shows(t.Elem())
 	case reflect.Struct:
-		isOwn := t.Name() == "" || strings.HasPrefix(t.PkgPath(), w.Module)
+		isOwn := t.Name() == "" || strings.HasPrefix(t.PkgPath(), w.Module) || t == w.Foreign
 		return isOwn && !slices.Contains(w.Hidden, t) || t == timeType || isAtomic(t)
 	}
 	return true
