@@ -25,7 +25,7 @@ const PAUSE_STEP: Duration = Duration::from_micros(200);
 const PAUSE_MAX: Duration = Duration::from_millis(5);
 
 /// The place that reports show for a goroutine that no line of the solution has started.
-static IN_LIBRARY: LazyLock<SourceLine> =
+pub(super) static IN_LIBRARY: LazyLock<SourceLine> =
     LazyLock::new(|| SourceLine { file: "library/go".to_owned(), line: 0 });
 
 /// The host's state of one goroutine.

@@ -7,10 +7,10 @@ use std::sync::Arc;
 use labapi::{Controller, Directory};
 use labrpc::{ClientEnd, Transport};
 
-use super::config;
 use super::process::Process;
 use super::program::Program;
 use super::store::SharedStore;
+use super::{config, counter};
 use crate::wasm::protocol::Values;
 
 #[derive(Clone)]
@@ -19,6 +19,7 @@ pub(super) enum Handle {
     Controller(Arc<dyn Controller>),
     Directory(Arc<dyn Directory>),
     Store(SharedStore),
+    Counter(counter::Watcher),
 }
 
 impl Handle {
@@ -38,6 +39,10 @@ impl Handle {
                 Values::new(&[process.add_handles([Self::End(end)])], [])
             }
             Self::Store(store) => store.call(request),
+            Self::Counter(watcher) => {
+                counter::report(watcher, &request);
+                Values::default()
+            }
         }
     }
 }
@@ -50,7 +55,8 @@ pub(super) struct Setup {
     pub(super) me: usize,
     pub(super) snapshot_above: Option<usize>,
     pub(super) group: u64,
-    pub(super) sharding: Option<(Arc<dyn Controller>, Arc<dyn Directory>)>,
+    /// The further handles that this kind of server or clerk calls.
+    pub(super) handles: Vec<Handle>,
 }
 
 impl Setup {
@@ -61,10 +67,7 @@ impl Setup {
         let max_raft_state = self.snapshot_above.map_or(-1, |bytes| bytes as i64);
         let mut numbers =
             vec![first_peer, peer_count, self.me as i64, max_raft_state, self.group.cast_signed()];
-        if let Some((controller, directory)) = self.sharding {
-            numbers.push(process.add_handles([Handle::Controller(controller)]));
-            numbers.push(process.add_handles([Handle::Directory(directory)]));
-        }
+        numbers.extend(self.handles.into_iter().map(|handle| process.add_handles([handle])));
         numbers
     }
 }

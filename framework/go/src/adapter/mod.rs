@@ -3,6 +3,7 @@
 
 mod client;
 mod config;
+mod counter;
 mod goroutine;
 mod handle;
 mod kv;
@@ -15,5 +16,6 @@ mod traceback;
 mod versions;
 
 pub(crate) use client::Client;
+pub(crate) use counter::{CounterCall, IncResult, submit};
 pub(crate) use program::{Program, Spec};
 pub(crate) use raft::Server;

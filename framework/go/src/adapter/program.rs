@@ -53,6 +53,10 @@ impl Spec {
                 Capability::LargeNumbers,
             ]);
         }
+        // A duplicate can overtake its original, and then no clerk can tell the outcome of a put.
+        if matches!(self.package, Package::Rsm | Package::KvRaft1) {
+            lacks.push(Capability::Duplicates);
+        }
         lacks.extend(self.mapping.lacks());
         lacks
     }
@@ -94,7 +98,7 @@ impl Program {
         }))
     }
 
-    pub(super) fn get() -> &'static Self {
+    pub(crate) fn get() -> &'static Self {
         PROGRAM.get().expect("a worker loads its program first")
     }
 

@@ -10,7 +10,7 @@ use labrpc::{ClientEnd, Service};
 
 use super::client::Client;
 use super::config;
-use super::handle::Setup;
+use super::handle::{Handle, Setup};
 use super::raft::Server;
 use crate::wasm::protocol::{Call, Values};
 
@@ -69,8 +69,8 @@ impl ShardKvServer for Server {
         controller: Arc<dyn Controller>,
         directory: Arc<dyn Directory>,
     ) -> Self {
-        let sharding = Some((controller, directory));
-        Self::new(Call::MakeServer, Setup { peers, me, snapshot_above, group, sharding }, persister)
+        let handles = vec![Handle::Controller(controller), Handle::Directory(directory)];
+        Self::new(Call::MakeServer, Setup { peers, me, snapshot_above, group, handles }, persister)
     }
 
     fn services(&self) -> Vec<Service> {
@@ -88,8 +88,8 @@ impl ShardKvServer for Server {
 
 impl ShardKvClerk for Client {
     fn make(controller: Arc<dyn Controller>, directory: Arc<dyn Directory>) -> Self {
-        let sharding = Some((controller, directory));
-        Self::clerk(Call::MakeClerk, Setup { sharding, ..Setup::default() })
+        let handles = vec![Handle::Controller(controller), Handle::Directory(directory)];
+        Self::clerk(Call::MakeClerk, Setup { handles, ..Setup::default() })
     }
 
     fn get(&mut self, key: &str) -> String {

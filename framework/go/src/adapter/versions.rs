@@ -1,4 +1,4 @@
-//! The server, the clerks and the locks of a Go `kvsrv1`.
+//! The server, the clerks and the locks of a Go `kvsrv1`, and the clerks of `kvraft1`.
 //!
 //! An answer travels as the name of its error, the value, and the version; see `guest/lab/versions.go`.
 
@@ -27,7 +27,13 @@ impl VersionedServer for Server {
 
 impl VersionedClerk for Client {
     fn make(server: ClientEnd) -> Self {
-        Self::clerk(Call::MakeClerk, Setup { peers: vec![server], ..Setup::default() })
+        Self::versioned(vec![server])
+    }
+}
+
+impl Client {
+    pub(crate) fn versioned(servers: Vec<ClientEnd>) -> Self {
+        Self::clerk(Call::MakeClerk, Setup { peers: servers, ..Setup::default() })
     }
 }
 

@@ -1,0 +1,20 @@
+//! The tests of MIT's present lab 4: `rsm`, and `kvraft1` on top of it. They exist only for Go, and take
+//! the place of the battery's lab 3 in the editions since 2025.
+//!
+//! `table` lists them. Both packages run on the battery's `KvCluster`, with its checks of Raft.
+//!
+//! * `rsm` replicates a counter of the lab. `counters` calls it, and `executions` checks it.
+//! * `kvraft1` has the clerk of lab 1. `store` makes its clients, and `history` checks their answers.
+
+mod counters;
+mod executions;
+mod history;
+mod randomized;
+mod rsm_ports;
+mod rsm_targeted;
+mod store;
+mod store_ports;
+mod store_targeted;
+mod table;
+
+pub(crate) use table::{KVRAFT1, RSM};
