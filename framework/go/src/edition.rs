@@ -1,22 +1,32 @@
 //! The names of the labs in each year of MIT's course.
 
+use std::sync::LazyLock;
+
 use lab_harness::rules::LabOnly;
-use lab_tests::Test;
+use lab_tests::{TESTS, Test};
 
 use crate::build::Package;
+use crate::present;
 
 /// An edition of MIT's course, identified by its year.
 #[derive(Clone, Copy)]
 pub(crate) struct Edition(pub(crate) u32);
 
-/// The labs that the battery cannot run in Go, as pairs of folder and lab name.
-const UNTESTED: [(&str, &str); 5] = [
-    ("mr", "mr"),
-    ("kvsrv", "kvsrv"),
-    ("kvraft1", "rsm"),
-    ("kvraft1", "kvraft1"),
-    ("shardkv1", "shardkv1"),
-];
+/// The first edition with `rsm` and `kvraft1`.
+const PRESENT: u32 = 2025;
+
+/// The folders of the labs that the battery cannot run in Go.
+const UNTESTED: [&str; 3] = ["mr", "kvsrv", "shardkv1"];
+
+/// The tests of the present editions, which have a lab 3 of their own.
+static PRESENT_TESTS: LazyLock<Vec<Test>> = LazyLock::new(|| {
+    let labs = |digits: &[char]| {
+        Vec::from_iter(TESTS.iter().filter(|it| it.part.starts_with(digits)).copied())
+    };
+    let mut own = [present::RSM, present::KVRAFT1].concat();
+    own.sort_by_key(|test| ["3S", "3A", "3B", "3X", "3R"].iter().position(|it| *it == test.part));
+    [labs(&['1', '2']), own, labs(&['4'])].concat()
+});
 
 /// The ports of tests that older editions lack, each with the first edition that has it.
 const ADDED: [(&str, u32); 11] = [
@@ -34,10 +44,30 @@ const ADDED: [(&str, u32); 11] = [
 ];
 
 impl Edition {
+    /// All tests that this edition can name, in the order of their parts.
+    pub(crate) fn tests(self) -> &'static [Test] {
+        if self.0 < PRESENT { TESTS } else { &PRESENT_TESTS }
+    }
+
+    /// The same tests, part by part.
+    pub(crate) fn parts(self) -> impl Iterator<Item = &'static [Test]> {
+        self.tests().chunk_by(|a, b| a.part == b.part)
+    }
+
+    fn is_before(self, test: &Test) -> bool {
+        ADDED.iter().any(|(name, year)| *name == test.name && self.0 < *year)
+    }
+
+    /// Whether this edition has the lab of `test`, and the test itself if that is a port.
+    pub(crate) fn has(self, test: &Test) -> bool {
+        let part = if test.part == "4C" { "4B" } else { test.part };
+        self.name_of(part).is_some() && !self.is_before(test)
+    }
+
     /// Returns `test` as it counts for this edition. A test of a later edition still finds bugs,
     /// but its limits are requirements of this lab alone.
     pub(crate) fn view_of(self, test: &'static Test) -> &'static Test {
-        if ADDED.iter().any(|(name, year)| *name == test.name && self.0 < *year) {
+        if self.is_before(test) {
             Box::leak(Box::new(test.only_in_this_lab(LabOnly::LaterEdition)))
         } else {
             test
@@ -50,27 +80,21 @@ impl Edition {
             (2024, Package::KvSrv | Package::Lock) => {
                 Some("the kvsrv of this edition has no versions and no lock")
             }
-            (2025.., Package::KvRaft) => {
-                Some("the key/value service of this edition has another interface")
-            }
-            (2025.., Package::ShardCtrler | Package::ShardKv) => {
+            (PRESENT.., Package::ShardCtrler | Package::ShardKv) => {
                 Some("the sharded service of this edition has another design")
             }
             _ => None,
         }
     }
 
-    /// A note for a user who names a part that has another meaning in this edition.
-    pub(crate) fn renumbering(self, name: &str) -> Option<&'static str> {
-        match (self.0, name.chars().next()?) {
-            (2024.., '3') => {
-                Some("lab 3 is the key/value service here; for your 3A to 3D, write 2A to 2D")
-            }
-            (2024, '4') => {
-                Some("lab 4 is the sharded service here; for your 4A and 4B, write 3A and 3B")
-            }
-            _ => None,
-        }
+    /// Returns our name for the part that this edition calls `part`, if the two differ.
+    pub(crate) fn own_part(self, part: &str) -> Option<&'static str> {
+        let is_it = |own: &&str| self.name_of(own).is_some_and(|it| it.eq_ignore_ascii_case(part));
+        self.tests()
+            .iter()
+            .map(|test| test.part)
+            .find(is_it)
+            .filter(|own| !own.eq_ignore_ascii_case(part))
     }
 
     /// Returns the edition's name for one of our parts, or `None` if the edition lacks that part.
@@ -78,11 +102,14 @@ impl Edition {
         match (self.0, part.split_at_checked(1)?) {
             (_, (_, "X" | "R") | ("4", "C"))
             | (..=2020, ("2", "D"))
-            | (2025.., ("3" | "4", _))
+            | (PRESENT.., ("4", _))
             | (..=2024, ("1", _)) => None,
             (_, ("1", _)) => Some("lab 2".to_owned()),
             (..=2023, _) => Some(part.to_owned()),
             (_, ("2", letter)) => Some(format!("3{letter}")),
+            (PRESENT.., ("3", "S")) => Some("4A".to_owned()),
+            (PRESENT.., ("3", "A")) => Some("4B".to_owned()),
+            (PRESENT.., ("3", _)) => Some("4C".to_owned()),
             (_, ("3", letter)) => Some(format!("4{letter}")),
             (_, (_, letter)) => Some(format!("5{letter}")),
         }
@@ -98,8 +125,7 @@ impl Edition {
 }
 
 pub(crate) fn untested_labs(folders: &[String]) -> Vec<&'static str> {
-    let present = UNTESTED.into_iter().filter(|(folder, _)| folders.iter().any(|it| it == folder));
-    present.map(|(_, lab)| lab).collect()
+    UNTESTED.into_iter().filter(|lab| folders.iter().any(|it| it == lab)).collect()
 }
 
 #[cfg(test)]
@@ -109,7 +135,7 @@ mod tests {
     #[test]
     fn a_test_is_of_this_lab_alone_until_the_edition_that_added_it() {
         for (name, year) in ADDED {
-            let test = lab_tests::TESTS.iter().find(|test| test.name == name).expect(name);
+            let test = TESTS.iter().find(|test| test.name == name).expect(name);
             assert_eq!(Edition(year - 1).view_of(test).lab_only, Some(LabOnly::LaterEdition));
             assert_eq!(Edition(year).view_of(test).lab_only, None, "{name}");
         }
@@ -120,7 +146,7 @@ mod tests {
         let names = |year| ["2D", "2X", "3A"].map(|part| Edition(year).both_names(part));
         assert_eq!(names(2023), ["2D", "2X", "3A"]);
         assert_eq!(names(2024), ["2D (your 3D)", "2X", "3A (your 4A)"]);
-        assert_eq!(names(2026), ["2D (your 3D)", "2X", "3A"]);
+        assert_eq!(names(2026), ["2D (your 3D)", "2X", "3A (your 4B)"]);
         assert_eq!(Edition(2023).both_names("4B"), "4B");
         assert_eq!(Edition(2024).both_names("4B"), "4B (your 5B)");
         assert_eq!(Edition(2025).both_names("1B"), "1B (your lab 2)");

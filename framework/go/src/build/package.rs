@@ -10,6 +10,9 @@ pub(crate) enum Package {
     Lock,
     Raft,
     KvRaft,
+    Rsm,
+    /// This module also contains `rsm`.
+    KvRaft1,
     ShardCtrler,
     /// This module also contains the shard controller.
     ShardKv,
@@ -17,8 +20,16 @@ pub(crate) enum Package {
 
 impl Package {
     /// All packages in build order. Raft comes first, because the services need its field mapping.
-    pub(crate) const ALL: [Self; 6] =
-        [Self::Raft, Self::KvSrv, Self::Lock, Self::KvRaft, Self::ShardCtrler, Self::ShardKv];
+    pub(crate) const ALL: [Self; 8] = [
+        Self::Raft,
+        Self::KvSrv,
+        Self::Lock,
+        Self::KvRaft,
+        Self::Rsm,
+        Self::KvRaft1,
+        Self::ShardCtrler,
+        Self::ShardKv,
+    ];
 
     /// The package's name, as in `prepare/services.go`.
     pub(crate) fn name(self) -> &'static str {
@@ -27,6 +38,8 @@ impl Package {
             Self::Lock => "lock",
             Self::Raft => "raft",
             Self::KvRaft => "kvraft",
+            Self::Rsm => "rsm",
+            Self::KvRaft1 => "kvraft1",
             Self::ShardCtrler => "shardctrler",
             Self::ShardKv => "shardkv",
         }
@@ -37,8 +50,28 @@ impl Package {
         match self {
             Self::KvSrv => "kvsrv1",
             Self::Lock => "kvsrv1/lock",
+            Self::Rsm => "kvraft1/rsm",
             _ => self.name(),
         }
+    }
+
+    /// Whether `word` is the name or the folder of this package in some edition.
+    pub(crate) fn is_called(self, word: &str) -> bool {
+        let other = match self {
+            Self::Raft => "raft1",
+            Self::KvRaft => "kvraft1",
+            Self::KvRaft1 => "kvraft",
+            Self::ShardCtrler => "shardmaster",
+            Self::ShardKv => "shardkv1",
+            Self::KvSrv | Self::Lock | Self::Rsm => self.folder(),
+        };
+        let word = word.trim_start_matches("./").trim_end_matches('/');
+        [self.name(), other].iter().any(|name| name.eq_ignore_ascii_case(word))
+    }
+
+    /// Whether the package's keys have versions, so that a put has an outcome.
+    pub(crate) fn has_versions(self) -> bool {
+        matches!(self, Self::KvSrv | Self::Lock | Self::KvRaft1)
     }
 
     pub(crate) fn has_raft(self) -> bool {
@@ -47,6 +80,6 @@ impl Package {
 
     /// Whether the package belongs to lab 1 or lab 4, which a solution may leave out.
     pub(crate) fn is_optional(self) -> bool {
-        !matches!(self, Self::Raft | Self::KvRaft)
+        !matches!(self, Self::Raft | Self::KvRaft | Self::Rsm | Self::KvRaft1)
     }
 }

@@ -50,9 +50,11 @@ pub(super) fn run(solution: &Solution<'_>) -> Result<u8, Error> {
         say(format!("note    {}", solution.wording(test).text(note)));
     }
     profiles.iter().for_each(say);
-    report::print_causes(&tally, &causes, |run| solution.present(run.test, run.seed, &run.failure));
+    report::print_causes(&tally, &causes, solution.edition, |run| {
+        solution.present(run.test, run.seed, &run.failure)
+    });
     report::print_warnings(&tally, solution.cli, |test, text| solution.wording(test).text(text));
-    report::print_result(&tally, &causes);
+    report::print_result(&tally, &causes, solution.edition);
     let code = tally.exit_code();
     Ok(if code == PASSED { solution.service_error.unwrap_or(code) } else { code })
 }
@@ -134,7 +136,11 @@ fn run_one(
     })?;
     if let Some(FailedRun { failure, .. }) = tally.lock().add(test, seed, result) {
         let title = solution.wording(test).text(&report::title(failure));
-        let summary = format!("{}: {title}", Severity::new(test, failure).label());
+        let severity = Severity::new(test, failure).label();
+        let summary = match solution.edition.mit_name(test) {
+            Some(name) => format!("{severity} in {name}: {title}"),
+            None => format!("{severity}: {title}"),
+        };
         progress
             .interject(labelled("failed", [solution.cli.replay_command(test.name, seed), summary]));
     }

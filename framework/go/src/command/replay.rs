@@ -63,7 +63,7 @@ pub(super) fn run(solution: &Solution<'_>, seed: u64) -> Result<u8, Error> {
     }
     match &summary.failure {
         Some(failure) => say(solution.present(test, seed, failure)),
-        None => say(format!("{} passed", test.name)),
+        None => say(format!("{} passed", solution.edition.label(test))),
     }
     for note in &summary.notes {
         say(format!("note    {}", solution.wording(test).text(&note.gist())));

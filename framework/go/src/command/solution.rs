@@ -17,7 +17,7 @@ use crate::edition::{Edition, untested_labs};
 use crate::error::{DOES_NOT_COMPILE, Error, FRAMEWORK_ERROR};
 use crate::fields::{FILE_NAME, Mapping};
 use crate::report::{self, Wording, labelled, say};
-use crate::run::{self, Skip, Subject, package_of};
+use crate::run::{self, Selection, Skip, Subject, package_of};
 use crate::wasm::Compiler;
 
 pub(super) struct Solution<'a> {
@@ -64,11 +64,15 @@ impl<'a> Solution<'a> {
                 builder.wasm(&folder, package)
             })
         };
-        let mut tests = run::select(&cli.tests, &layout);
-        let first = first_package(&tests, &layout);
+        let selection = |edition| Selection { names: &cli.tests, layout: &layout, edition };
+        // Only a built package tells the edition, and the folders are enough to choose that package.
+        let likely = Edition(if layout.has(Package::Rsm) { 2025 } else { 2024 });
+        let first = first_package(&selection(likely).tests(), &layout);
         let built = build(first)?;
         let edition = Edition(built.description.edition);
-        run::check_names(&cli.tests, edition)?;
+        let selection = selection(edition);
+        selection.check()?;
+        let mut tests = selection.tests();
         let absence = |test: &Test| run::absence(package_of(test), &layout, edition);
         if cli.tests.is_empty() {
             tests.retain(|test| !package_of(test).is_optional() || absence(test).is_none());
@@ -89,7 +93,7 @@ impl<'a> Solution<'a> {
             service_error: None,
             subjects: Vec::new(),
         };
-        solution.introduce(&builder, &layout, &built.description);
+        solution.introduce(&builder, selection, &built.description);
         solution.skip(absence);
         if first == Package::Raft {
             solution.add_raft(&builder, built)?;
@@ -105,11 +109,11 @@ impl<'a> Solution<'a> {
                 Err(error) => solution.leave_out(package, error)?,
             }
         }
-        solution.demanded = run::demanded(&cli.tests, &layout, &solution.skipped);
+        solution.demanded = selection.demanded(&solution.skipped);
         Ok(solution)
     }
 
-    fn introduce(&self, builder: &Builder, layout: &Layout, description: &Description) {
+    fn introduce(&self, builder: &Builder, selection: Selection<'_>, description: &Description) {
         let Description { root, edition, .. } = description;
         say(format!(
             "found   the edition of {edition} in {}; built with {}",
@@ -119,12 +123,11 @@ impl<'a> Solution<'a> {
         if builder.go.is_untested() {
             say("note    this Go is newer than any that the lab was tested with");
         }
-        let untested = untested_labs(&layout.folders);
+        let untested = untested_labs(&selection.layout.folders);
         if self.cli.tests.is_empty() && !untested.is_empty() {
             say(format!("note    these labs of yours are not tested: {}", untested.join(", ")));
         }
-        let notes = self.cli.tests.iter().filter_map(|name| self.edition.renumbering(name));
-        for note in BTreeSet::from_iter(notes) {
+        for note in selection.other_meanings() {
             say(format!("note    {note}"));
         }
         let set = description.environment.iter().filter(|name| std::env::var(name).is_ok());
@@ -320,6 +323,7 @@ impl<'a> Solution<'a> {
     /// Prepares a failure for the user: with Go names, source excerpts and the replay command.
     pub(super) fn present(&self, test: &Test, seed: u64, failure: &Failure) -> Failure {
         let mut failure = self.wording(test).failure(test, failure);
+        failure.test = self.edition.label(test);
         failure.replay = self.cli.replay_command(test.name, seed);
         failure.quote(|file| self.subject(test).spec.description.read_source(file));
         failure

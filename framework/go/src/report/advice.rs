@@ -2,6 +2,8 @@
 
 use lab_report::Hint;
 
+use crate::build::Package;
+
 /// The Go hints, each with the ID of the hint that it replaces: that of a rule, a violation or a
 /// trail.
 const HINTS: &[(&str, &str)] = &[
@@ -30,9 +32,30 @@ const HINTS: &[(&str, &str)] = &[
     ),
 ];
 
-/// The text of `hint` for a Go solution.
-pub(super) fn in_go(hint: &Hint) -> &str {
-    let own = HINTS.iter().find(|(id, _)| hint.id.as_deref() == Some(id));
+/// The hints for `rsm` and `kvraft1`, which have no request numbers. They come before the others.
+const PRESENT_HINTS: &[(&str, &str)] = &[
+    (
+        "K2",
+        "register the waiter before its result can arrive, with an ID that no other server and no restart repeats, and check regularly whether the term is still the same",
+    ),
+    ("K4", "an index alone identifies nothing: compare the ID of the applied operation too"),
+    ("K5", "only the goroutine that reads the apply channel calls `DoOp` and `Restore`"),
+    ("K7", "after `ErrWrongLeader` or no reply, ask the next server, and pause after each round"),
+    (
+        "K8",
+        "take the index and the state of a snapshot with no `DoOp` in between, and restore the whole state at a start and from the apply channel",
+    ),
+    (
+        "V5",
+        "a server that answers `ErrWrongLeader` may have put the request into its log, so every further request is a retry",
+    ),
+];
+
+/// The text of `hint` for this package of a Go solution.
+pub(super) fn in_go(hint: &Hint, package: Package) -> &str {
+    let present =
+        if matches!(package, Package::Rsm | Package::KvRaft1) { PRESENT_HINTS } else { &[] };
+    let own = present.iter().chain(HINTS).find(|(id, _)| hint.id.as_deref() == Some(id));
     own.map_or(&hint.words, |(_, text)| text)
 }
 
@@ -42,7 +65,6 @@ mod tests {
     use lab_rules::{Breach, RULES};
 
     use super::*;
-    use crate::build::Package;
     use crate::fields::Mapping;
     use crate::report::Wording;
 
@@ -64,8 +86,8 @@ mod tests {
     fn no_hint_of_labs_1_to_4_speaks_rust() {
         for (id, message) in hints() {
             let hint = Hint { id: Some(id.to_owned()), rule: None, words: message.to_owned() };
-            let text =
-                Wording { mapping: &Mapping::default(), package: Package::Raft }.text(in_go(&hint));
+            let text = Wording { mapping: &Mapping::default(), package: Package::Raft }
+                .text(in_go(&hint, Package::Raft));
             let rust_terms = [
                 "_",
                 ".len()",
@@ -85,7 +107,7 @@ mod tests {
     #[test]
     fn each_hint_replaces_one_of_the_battery() {
         let hints = hints();
-        let mut unknown: Vec<_> = HINTS.iter().map(|(id, _)| *id).collect();
+        let mut unknown: Vec<_> = HINTS.iter().chain(PRESENT_HINTS).map(|(id, _)| *id).collect();
         unknown.retain(|id| hints.iter().all(|(known, _)| known != id));
         assert_eq!(unknown, ["THREAD_ENDED"], "only a trail has that one");
     }

@@ -3,12 +3,13 @@
 use std::collections::BTreeMap;
 
 use lab_report::counted;
-use lab_tests::{TESTS, Test};
+use lab_tests::Test;
 
 use super::severity::Severity;
 use super::tally::{Cause, Tally};
 use super::terminal::say;
 use crate::build::Package;
+use crate::edition::Edition;
 use crate::error::{FAILED, PASSED};
 use crate::run::package_of;
 
@@ -17,16 +18,16 @@ const LINE_CHARS_MAX: usize = 120;
 /// of named.
 const NAMES_MAX: usize = 4;
 
-pub(crate) fn print_result(tally: &Tally, causes: &[Cause<'_>]) {
+pub(crate) fn print_result(tally: &Tally, causes: &[Cause<'_>], edition: Edition) {
     say("");
-    print_skipped(tally);
+    print_skipped(tally, edition);
     let mut clauses = Vec::new();
     if !tally.demanded.is_empty() {
         clauses.push("failed, because the selected tests need code that is not written".to_owned());
     } else if tally.has_unwritten() {
         clauses.push("incomplete, because some code is not written yet".to_owned());
     }
-    clauses.push(findings(tally, causes));
+    clauses.push(findings(tally, causes, edition));
     let is_undecided =
         |it: &Cause<'_>| matches!(it.severity, Severity::Inconclusive | Severity::FrameworkError);
     if tally.exit_code() == FAILED && causes.iter().any(is_undecided) {
@@ -35,7 +36,7 @@ pub(crate) fn print_result(tally: &Tally, causes: &[Cause<'_>]) {
     if tally.is_interrupted {
         clauses.push("the command was interrupted".to_owned());
     }
-    clauses.extend(skipped_in_brief(tally));
+    clauses.extend(skipped_in_brief(tally, edition));
     if tally.has_checks_off {
         clauses.push("some message checks were off".to_owned());
     }
@@ -45,7 +46,7 @@ pub(crate) fn print_result(tally: &Tally, causes: &[Cause<'_>]) {
     }
     say(format!("result  {}", clauses.join("; ")));
 
-    let selected = || TESTS.iter().filter(|test| tally.tests.contains_key(test.name));
+    let selected = || edition.tests().iter().filter(|test| tally.tests.contains_key(test.name));
     if has_passed && selected().all(|test| !test.part.ends_with(['X', 'R'])) {
         let mut tested = selected().filter(|test| tally.tests[test.name].runs > 0);
         let lab = tested.next_back().map_or("2", |test| &test.part[..1]);
@@ -55,12 +56,15 @@ pub(crate) fn print_result(tally: &Tally, causes: &[Cause<'_>]) {
     }
 }
 
-fn findings(tally: &Tally, causes: &[Cause<'_>]) -> String {
+fn findings(tally: &Tally, causes: &[Cause<'_>], edition: Edition) -> String {
     let count = |severity| causes.iter().filter(|it| it.severity == severity).count();
     let bugs = counted(count(Severity::Bug), "bug", "bugs");
     let risks = counted(count(Severity::Risk), "risk", "risks");
-    let runs =
-        format!("{} of {}", counted(tally.run_count(), "run", "runs"), tested_packages(tally));
+    let runs = format!(
+        "{} of {}",
+        counted(tally.run_count(), "run", "runs"),
+        tested_packages(tally, edition)
+    );
     let has_failures = count(Severity::Bug) + count(Severity::Risk) > 0;
     if tally.run_count() == 0 {
         "no test was run".to_owned()
@@ -77,9 +81,9 @@ fn findings(tally: &Tally, causes: &[Cause<'_>]) -> String {
 }
 
 /// Names the packages that have had a run, so that the result says nothing about the others.
-fn tested_packages(tally: &Tally) -> String {
+fn tested_packages(tally: &Tally, edition: Edition) -> String {
     let has_run = |test: &&Test| tally.tests.get(test.name).is_some_and(|it| it.runs > 0);
-    let tested: Vec<_> = TESTS.iter().filter(has_run).map(package_of).collect();
+    let tested: Vec<_> = edition.tests().iter().filter(has_run).map(package_of).collect();
     let packages = Package::ALL.into_iter().filter(|package| tested.contains(package));
     listed(&packages.map(Package::name).collect::<Vec<_>>())
 }
@@ -92,10 +96,6 @@ fn listed(names: &[&str]) -> String {
     }
 }
 
-fn parts() -> impl Iterator<Item = &'static [Test]> {
-    TESTS.chunk_by(|a, b| a.part == b.part)
-}
-
 /// The label and the reason of a test that has not run.
 fn reason<'a>(tally: &'a Tally, test: &Test) -> Option<(&'static str, &'a str)> {
     let skip = tally.tests.get(test.name)?.skip.as_ref()?;
@@ -103,9 +103,9 @@ fn reason<'a>(tally: &'a Tally, test: &Test) -> Option<(&'static str, &'a str)> 
     Some((label, &skip.reason))
 }
 
-fn print_skipped(tally: &Tally) {
+fn print_skipped(tally: &Tally, edition: Edition) {
     let mut skipped = BTreeMap::<_, Vec<String>>::new();
-    for tests in parts() {
+    for tests in edition.parts() {
         for test in tests {
             let Some(why) = reason(tally, test) else { continue };
             let is_skipped = |other: &Test| reason(tally, other) == Some(why);
@@ -116,7 +116,7 @@ fn print_skipped(tally: &Tally) {
             } else if same_package().count() > NAMES_MAX && same_package().all(is_skipped) {
                 format!("{} tests of {}", same_package().count(), test.part)
             } else {
-                test.name.to_owned()
+                edition.label(test)
             };
             skipped.entry(why).or_default().push(name);
         }
@@ -136,10 +136,10 @@ fn print_skipped(tally: &Tally) {
 }
 
 /// Summarises the skipped tests, as in `skipped all of 2C and 2D, 8 of the 45 tests of 2X`.
-fn skipped_in_brief(tally: &Tally) -> Option<String> {
+fn skipped_in_brief(tally: &Tally, edition: Edition) -> Option<String> {
     let mut whole_parts = Vec::new();
     let mut pieces = Vec::new();
-    for tests in parts() {
+    for tests in edition.parts() {
         let part = tests[0].part;
         let is_skipped =
             |test: &&Test| reason(tally, test).is_some() && !tally.demanded.contains(&test.name);

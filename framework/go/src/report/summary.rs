@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use console::style;
 use lab_report::{FactKind, Failure, Parameter, counted};
-use lab_tests::{TESTS, Test};
+use lab_tests::Test;
 
 use super::lab_only::lab_only;
 use super::severity::Severity;
@@ -17,11 +17,10 @@ const NAMES_MAX: usize = 4;
 const FACTS_MAX: usize = 2;
 
 pub(crate) fn print_table(tally: &Tally, edition: Edition) {
-    let parts = || TESTS.chunk_by(|a, b| a.part == b.part);
     if tally.run_count() > 0 {
         say("\nRuns by outcome; one bug can fail many runs");
         say("part  yours    runs  passed    bugs   risks  lab only  no verdict");
-        parts().filter_map(|tests| row(tally, tests, edition)).for_each(say);
+        edition.parts().filter_map(|tests| row(tally, tests, edition)).for_each(say);
     }
 }
 
@@ -49,12 +48,16 @@ fn row(tally: &Tally, tests: &[Test], edition: Edition) -> Option<String> {
 pub(crate) fn print_causes(
     tally: &Tally,
     causes: &[Cause<'_>],
+    edition: Edition,
     present: impl Fn(&FailedRun) -> Failure,
 ) {
     for group in causes.chunk_by(|a, b| a.severity == b.severity) {
         say_styled(format!("\n{}", style(group[0].severity.heading()).bold()));
         for (number, cause) in (1..).zip(group) {
-            say(format!("{number:2}. {}", in_brief(tally, cause, &present).join("\n    ")));
+            say(format!(
+                "{number:2}. {}",
+                in_brief(tally, cause, edition, &present).join("\n    ")
+            ));
         }
     }
 }
@@ -84,6 +87,7 @@ pub(crate) fn title(failure: &Failure) -> String {
 fn in_brief(
     tally: &Tally,
     cause: &Cause<'_>,
+    edition: Edition,
     present: impl Fn(&FailedRun) -> Failure,
 ) -> Vec<String> {
     let failure = present(cause.example);
@@ -108,11 +112,11 @@ fn in_brief(
         lines.push(format!(
             "also    {} [{}, seed {}]",
             title(&present(run)),
-            run.test.name,
+            edition.label(run.test),
             run.seed
         ));
     }
-    lines.push(format!("tests   {}", failed_tests(tally, cause)));
+    lines.push(format!("tests   {}", failed_tests(tally, cause, edition)));
     lines.push(format!("replay  {}", failure.replay));
     lines
 }
@@ -130,17 +134,17 @@ fn needed_parameters(failure: &Failure) -> impl Iterator<Item = String> {
     })
 }
 
-fn failed_tests(tally: &Tally, cause: &Cause<'_>) -> String {
-    let mut counts = BTreeMap::<&str, u64>::new();
+fn failed_tests(tally: &Tally, cause: &Cause<'_>, edition: Edition) -> String {
+    let mut counts = BTreeMap::<&str, (String, u64)>::new();
     for run in &cause.members {
-        *counts.entry(run.test.name).or_default() += run.count;
+        counts.entry(run.test.name).or_insert_with(|| (edition.label(run.test), 0)).1 += run.count;
     }
     let mut names: Vec<_> = counts
         .iter()
         .take(NAMES_MAX)
-        .map(|(test, count)| match tally.tests[test].runs {
-            1 => (*test).to_owned(),
-            runs => format!("{test} ({count} of {runs} runs)"),
+        .map(|(test, (label, count))| match tally.tests[test].runs {
+            1 => label.clone(),
+            runs => format!("{label} ({count} of {runs} runs)"),
         })
         .collect();
     if counts.len() > NAMES_MAX {

@@ -28,7 +28,7 @@ const METHODS: [(&str, &str); 6] = [
 const METHODS_OF_LOCK: [(&str, &str); 3] =
     [("acquire", "Acquire"), ("release", "Release"), ("make", "MakeLock")];
 
-/// The outcomes of a put in lab 1.
+/// The outcomes of a put with a version.
 const OUTCOMES: [(&str, &str); 4] =
     [("Done", "OK"), ("NoKey", "ErrNoKey"), ("WrongVersion", "ErrVersion"), ("Maybe", "ErrMaybe")];
 
@@ -76,7 +76,7 @@ impl Wording<'_> {
     }
 
     fn word(&self, word: &str, is_key: bool) -> String {
-        if !self.package.has_raft()
+        if self.package.has_versions()
             && !is_key
             && let Some(error) = look_up(&OUTCOMES, word)
         {
@@ -117,7 +117,7 @@ impl Wording<'_> {
             failure.means = Some(format!("only this lab requires it: {}", requirement.reason()));
         }
         if let Some(hint) = &mut failure.hint {
-            hint.words = advice::in_go(hint).to_owned();
+            hint.words = advice::in_go(hint, self.package).to_owned();
         }
         failure.change_sentences(|text| *text = self.text(text));
         // The message and the frames of a panic are the user's own text, so restore them.

@@ -12,5 +12,5 @@ pub(crate) use plan::{
     Skip, absence, cost, is_quick, is_randomized, lack_of_snapshots, package_of, reason_to_skip,
     unknown_fields, unwritten_part,
 };
-pub(crate) use selection::{check_names, demanded, select};
+pub(crate) use selection::Selection;
 pub(crate) use subject::{Subject, WorkerResult};

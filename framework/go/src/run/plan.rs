@@ -7,6 +7,7 @@ use lab_tests::Test;
 use crate::build::{Description, Layout, Package};
 use crate::edition::Edition;
 use crate::fields::Mapping;
+use crate::present;
 
 pub(super) const NO_MESSAGES: &str = "the test cannot read the messages that it needs";
 
@@ -30,6 +31,9 @@ impl Skip {
 
 pub(crate) fn package_of(test: &Test) -> Package {
     match test.crates {
+        // Only the tests of the present edition run no crate of the Rust lab.
+        [] if present::RSM.iter().any(|it| it.name == test.name) => Package::Rsm,
+        [] => Package::KvRaft1,
         // The IDs of the lock's rules begin with D.
         [StudentCrate::KvSrv] if test.rules.iter().any(|rule| rule.starts_with('D')) => {
             Package::Lock
@@ -67,6 +71,8 @@ pub(crate) fn unwritten_part(test: &Test, solution: &Description) -> Option<Skip
         Package::Raft if test.part == "2A" => &["2A"],
         Package::Raft => &["2A", "2B"],
         Package::KvRaft => &["2A", "2B", "3A"],
+        Package::Rsm => &["2A", "2B", "3S"],
+        Package::KvRaft1 => &["2A", "2B", "3S", "3A"],
         Package::KvSrv => &["1A"],
         Package::Lock => &["1B"],
         Package::ShardCtrler => &["2A", "2B", "2C", "4A"],
@@ -117,7 +123,9 @@ pub(crate) fn lack_of_snapshots(package: Package, solution: &Description) -> Opt
             is_unwritten: Edition(solution.edition).name_of("2D").is_some(),
         }),
         Package::Raft => unwritten(&["2C", "2D"], solution),
-        Package::KvRaft => unwritten(&["2C", "2D", "3B"], solution),
+        Package::KvRaft | Package::Rsm | Package::KvRaft1 => {
+            unwritten(&["2C", "2D", "3B"], solution)
+        }
         Package::ShardKv => unwritten(&["2C", "2D", "snapshots"], solution),
         Package::KvSrv | Package::Lock | Package::ShardCtrler => None,
     }
@@ -146,6 +154,7 @@ pub(crate) fn cost(test: &Test) -> u64 {
         (_, "2C" | "2D") => 3,
         (_, "4B") if test.name.contains("concurrent") => 40,
         _ if matches!(package_of(test), Package::KvRaft | Package::ShardKv) => 15,
+        _ if matches!(package_of(test), Package::Rsm | Package::KvRaft1) => 4,
         _ => 1,
     }
 }

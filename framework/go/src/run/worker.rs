@@ -6,11 +6,13 @@ use std::path::Path;
 use std::process::ExitCode;
 use std::sync::Arc;
 
+use lab_runner::Battery;
 use lab_tests::Submission;
 use serde::{Deserialize, Serialize};
 
 use super::probe;
 use crate::adapter::{Client, Program, Server};
+use crate::edition::Edition;
 use crate::error::MACHINE;
 use crate::fields::{Mapping, infer};
 use crate::wasm::sampler::{self, Samples};
@@ -86,8 +88,9 @@ fn work(spec: &Path) -> wasmtime::Result<ExitCode> {
         .with_shardkv::<Server, Client>();
     // MIT's tests disconnect a server before they kill it.
     let submission = submission.without_calls_after_kill().requiring_maybe();
+    let tests = Edition(spec.description.edition).tests();
     sampler::start();
-    let code = lab_tests::main(submission.lacking(spec.lacks().leak()));
+    let code = lab_runner::main(Battery::new(tests), submission.lacking(spec.lacks().leak()));
     let appendix = Appendix { notes: program.notes.lock().clone(), samples: sampler::samples() };
     eprintln!("\n{}", serde_json::to_string(&appendix)?);
     Ok(code)
