@@ -133,7 +133,7 @@ fn edition_2026_has_other_packages_and_no_kill() {
     let annotations = "package tester\nimport \"example.org/viewer\"\n\
         func Annotate(tag string) int64 { return viewer.Draw(tag) }";
     Solution::correct()
-        .moved("kvraft/", "kvraft1/")
+        .without("kvraft/")
         .moved("raft/persister.go", "tester1/persister.go")
         .moved("raft/message.go", "raftapi/message.go")
         .moved("raft/", "raft1/")
@@ -160,12 +160,12 @@ fn edition_2026_has_other_packages_and_no_kill() {
         // Only this edition's labrpc accepts a value for a pointer.
         .edit("RequestVote\", &args", "RequestVote\", args")
         .edit(") Kill()", ") unused()")
-        .run("2A persist1 snapshot_install_crash kill_ends_threads 3A")
+        .run("2A persist1 snapshot_install_crash kill_ends_threads shardkv1")
         .passes()
         .says("the edition of 2026")
         .says("2C    3C")
         .says("skipped 2X::kill_ends_threads")
-        .says("skipped 3A, because the key/value service of this edition has another interface");
+        .says("because the sharded service of this edition has another design");
 }
 
 #[test]

@@ -13,7 +13,10 @@ fn a_wrong_folder_or_part() {
         .moved("", "old/")
         .with("new/raft/raft.go", "package raft; func Make() {}");
     two.run("").exits(3).says("several solutions").says("src/new/raft");
-    Solution::correct().run("TestBackup2B").exits(3).says("the nearest test is 2B::backup");
+    Solution::correct()
+        .run("TestBackUps2B")
+        .exits(3)
+        .says("the nearest test is 2B::backup (TestBackup2B)");
     Solution::correct()
         .run("2A::reelection")
         .exits(3)

@@ -9,6 +9,7 @@ mod go_test;
 mod habits;
 mod lab1;
 mod lab4;
+mod present;
 mod replay;
 mod reports;
 mod solution;

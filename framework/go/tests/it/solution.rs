@@ -45,6 +45,11 @@ impl Solution {
         Self::from_folders(&["raft/", "shardctrler/", "shardkv/"])
     }
 
+    /// The correct solution of Raft, `rsm` and `kvraft1`, as in the first copies of 2025.
+    pub(crate) fn present() -> Self {
+        Self::from_folders(&["raft/", "kvraft1/", "kvsrv1/rpc/", "kvtest1/", "tester1/"])
+    }
+
     fn from_folders(folders: &[&str]) -> Self {
         let prefixes = [folders, &["go.mod", "labgob/", "labrpc/"]].concat();
         let mut files = read_all(&Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/fixtures/src"));
