@@ -75,3 +75,36 @@ fn a_lock_outlives_its_thread_until_another_unlocks_it() {
         outcome.unwrap();
     }
 }
+
+/// The time that a thread waits for a lock whose holder only sleeps for 10 ms, and locks it again.
+fn wait_for_a_greedy_holder(seed: u64, is_fair: bool) -> Duration {
+    let outcome = run(&RunConfig::virtual_time(seed), move || {
+        let lock = Arc::new(LockCell::without_guards(engine()));
+        let shared = lock.clone();
+        let holder = thread::spawn(move || {
+            for _ in 0..20 {
+                shared.lock(engine(), Operation::Lock, line(1));
+                thread::sleep(Duration::from_millis(10));
+                shared.unlock(engine(), Operation::Lock);
+                if is_fair {
+                    shared.yield_to_starving(engine(), line(1));
+                }
+            }
+        });
+        thread::sleep(Duration::from_millis(5));
+        let start = labrt::time::Instant::now();
+        lock.lock(engine(), Operation::Lock, line(2));
+        let wait = start.elapsed();
+        lock.unlock(engine(), Operation::Lock);
+        holder.join().expect("the holder ends");
+        wait
+    });
+    outcome.unwrap()
+}
+
+#[test]
+fn a_waiter_is_passed_over_at_most_once() {
+    let longest = |is_fair| (0..20).map(|seed| wait_for_a_greedy_holder(seed, is_fair)).max();
+    assert!(longest(true) < Some(Duration::from_millis(16)));
+    assert!(longest(false) > Some(Duration::from_millis(100)));
+}

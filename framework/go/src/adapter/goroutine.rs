@@ -114,11 +114,14 @@ impl Process {
                 return Values::new(&[has_it.into()], []);
             }
             Request::Unlock(number, operation) => {
-                let was_locked = self.mutex(number).unlock(engine(), operation);
+                let mutex = self.mutex(number);
+                let was_locked = mutex.unlock(engine(), operation);
                 // Report the line of the lock. A deferred unlock would only show the last line of
                 // its function.
                 let own = held.iter().rposition(|(it, _)| *it == number);
-                point(own.map_or(place, |position| held.remove(position).1));
+                let locked_at = own.map_or(place, |position| held.remove(position).1);
+                point(locked_at);
+                mutex.yield_to_starving(engine(), locked_at);
                 if held.is_empty()
                     && let Some((place, pause)) = due_pause.take()
                 {

@@ -93,6 +93,18 @@ fn a_clerk_may_doubt_every_refusal_and_submit_may_take_one_caller_at_a_time() {
 }
 
 #[test]
+fn an_applier_that_sleeps_under_its_lock_starves_nobody() {
+    Solution::present()
+        .edit(
+            "rf.committed.Wait()",
+            "rf.mu.Unlock(); rf.mu.Lock(); time.Sleep(10 * time.Millisecond)",
+        )
+        .run("3S::basic 3S::restart_replay 3A::basic --runs 5")
+        .exits(0)
+        .says("sleeps at");
+}
+
+#[test]
 fn unwritten_code_gets_a_short_answer() {
     let without_snapshots = Solution::present()
         .edit("machine.Restore(saved)", "")

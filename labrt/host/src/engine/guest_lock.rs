@@ -3,11 +3,14 @@
 
 use super::current;
 use super::lock_cell::{LockCell, LockState};
-use super::state::{Engine, State, Unlocker};
+use super::state::{Engine, STEP_COST_NANOS, State, Unlocker};
 use super::task::Needs;
 use super::task_id::{NOBODY, TaskWait, Wake};
 use crate::Place;
 use crate::operation::Operation;
+
+/// Long enough for a thousand steps of other threads.
+const YIELD_NANOS: u64 = 1000 * STEP_COST_NANOS;
 
 impl LockCell {
     /// Creates an unlocked lock that any thread may release with [`LockCell::unlock`].
@@ -36,6 +39,15 @@ impl LockCell {
             self.release(engine);
         }
         is_held
+    }
+
+    /// Lets the waiters go first if one is starving, as Go's mutex does. Call it after `unlock`.
+    /// Otherwise a thread that sleeps under the lock, and locks it again at once, could keep it forever.
+    pub fn yield_to_starving(&self, engine: &Engine, place: Place) {
+        if self.with(engine, |lock| std::mem::take(&mut lock.has_starving_waiter)) {
+            let until = engine.with(|s| s.now + YIELD_NANOS);
+            engine.block(Operation::Stall, Needs::Anybody, place, Some(until));
+        }
     }
 
     /// Keeps the lock held after the calling thread ends. If that thread holds it, a stand-in task

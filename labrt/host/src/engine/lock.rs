@@ -13,6 +13,9 @@ use crate::Place;
 use crate::journal::Action;
 use crate::operation::Operation;
 
+/// The wait after which Go's mutex considers a waiter to be starving.
+const STARVATION_NANOS: u64 = 1_000_000;
+
 impl LockCell {
     /// Gives `f` the state. `f` must not switch stacks and must not run code from outside the
     /// engine.
@@ -31,9 +34,14 @@ impl LockCell {
     pub fn lock(&self, engine: &Engine, operation: Operation, place: Place) {
         let is_alive = engine.point(place);
         engine.stall(place);
+        let mut waits_since = None;
         while !self.take(engine, operation, place) {
             if !is_alive {
                 engine.freeze();
+            }
+            let now = engine.with(|s| s.now);
+            if now - *waits_since.get_or_insert(now) > STARVATION_NANOS {
+                self.with(engine, |lock| lock.has_starving_waiter = true);
             }
             self.wait(engine, operation, place);
         }

@@ -42,6 +42,8 @@ pub(crate) struct LockState {
     pub(super) first_user: Option<u64>,
     /// Whether another thread has wanted the lock since.
     pub(super) is_shared: bool,
+    /// Whether a task has lost the lock to another after a long wait.
+    pub(super) has_starving_waiter: bool,
     /// The tasks that wait for exclusive access.
     pub(super) waiting: TaskQueue,
     pub(super) waiting_to_read: TaskQueue,
@@ -61,6 +63,7 @@ const fn empty() -> LockState {
         readers: Vec::new(),
         first_user: None,
         is_shared: false,
+        has_starving_waiter: false,
         waiting: TaskQueue(Vec::new()),
         waiting_to_read: TaskQueue(Vec::new()),
         conditions: Vec::new(),
