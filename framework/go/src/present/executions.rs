@@ -29,9 +29,17 @@ pub(super) struct Executions {
     times: BTreeMap<(usize, u64), Duration>,
     /// The last call that has changed the counter of each server since its start.
     last_changes: BTreeMap<usize, Observation>,
-    /// The execution that the last `Restore` of each server has undone, if it has lowered the counter.
-    undone: BTreeMap<usize, Observation>,
+    /// The last `Restore` of each server.
+    restores: BTreeMap<usize, Restored>,
     snapshots: Vec<Observation>,
+}
+
+/// The calls that have led to a `Restore`.
+struct Restored {
+    /// The last change of the counter that it has replaced. There is none at a start.
+    replaced: Option<Observation>,
+    /// The `Snapshot` that has returned its state.
+    origin: Option<Observation>,
 }
 
 impl Executions {
@@ -46,9 +54,12 @@ impl Executions {
                 return Ok(());
             }
             CounterCall::Restore => {
-                self.undone.remove(&seen.server);
-                let last = self.last_changes.get(&seen.server).filter(|it| seen.count < it.count);
-                self.undone.extend(last.map(|it| (seen.server, it.clone())));
+                let replaced = self.last_changes.get(&seen.server).cloned();
+                // Several servers may have saved this count. A start uses the server's own snapshot.
+                let same = self.snapshots.iter().filter(|it| it.count == seen.count);
+                let is_start = replaced.is_none();
+                let origin = same.min_by_key(|it| (it.server == seen.server) != is_start).cloned();
+                self.restores.insert(seen.server, Restored { replaced, origin });
             }
             CounterCall::Execute(id) => {
                 self.check_order(&seen, id)?;
@@ -88,19 +99,28 @@ impl Executions {
             return violation.after_steps(vec![last.step(), step]);
         }
         let mut restore = last.step();
-        if let Some(undone) = self.undone.get(&wrong.server) {
-            // The snapshot has overtaken some entries, or is late: Raft has sent it, or `rsm` has used it.
-            restore.text += &format!(", although its counter was {}", undone.count);
-            return violation.likely_caused_by(Some("N8")).after_steps(vec![
-                undone.step(),
-                step,
-                restore,
-            ]);
+        let Restored { replaced, origin } = &self.restores[&wrong.server];
+        match replaced {
+            Some(replaced) if last.count < replaced.count => {
+                restore.text += &format!(", although its counter was {}", replaced.count);
+            }
+            Some(replaced) if replaced.count < last.count && self.follows(wrong, replaced) => {
+                step.text += ", which was next before that `Restore`";
+            }
+            _ => {
+                let origin = origin.as_ref().map(Observation::step);
+                return violation.after_steps([step, restore].into_iter().chain(origin).collect());
+            }
         }
-        // Several servers may have saved this count. A restart uses the server's own snapshot.
-        let same = self.snapshots.iter().filter(|it| it.count == last.count);
-        let origin = same.max_by_key(|it| it.server == wrong.server).map(Observation::step);
-        violation.after_steps([step, restore].into_iter().chain(origin).collect())
+        // The snapshot itself may be right: it has arrived out of order with the entries.
+        let steps = replaced.iter().map(Observation::step).chain([step, restore]);
+        violation.likely_caused_by(Some("N8")).after_steps(steps.collect())
+    }
+
+    /// Whether `call` executes the operation that comes after the state of `earlier`.
+    fn follows(&self, call: &Observation, earlier: &Observation) -> bool {
+        let next = self.order.get(&(earlier.count + 1));
+        next.is_some_and(|&(id, _)| call.call == CounterCall::Execute(id))
     }
 
     /// Checks the `result` that `server` has returned for operation `id`.
@@ -198,6 +218,21 @@ mod tests {
         let violation = after(&calls).err().expect("9 is skipped");
         assert_eq!(violation.likely_cause(), Some("N8"));
         assert!(violation.steps()[2].text.ends_with("although its counter was 3"));
+    }
+
+    #[test]
+    fn an_entry_that_a_snapshot_has_overtaken_does_not_blame_the_snapshots_origin() {
+        let overtaken = after(&[(Execute(7), 1), (Restore, 2), (Execute(8), 3)]).err();
+        assert_eq!(overtaken.expect("8 is repeated").likely_cause(), Some("N8"));
+        let too_new = after(&[(Execute(7), 1), (Restore, 3), (Execute(9), 4)]).err();
+        assert_eq!(too_new.expect("9 is repeated").likely_cause(), None);
+    }
+
+    #[test]
+    fn a_snapshot_after_the_restore_is_not_its_origin() {
+        let calls = [(Restore, 2), (Snapshot, 2), (Execute(8), 3)];
+        let violation = after(&calls).err().expect("8 is repeated");
+        assert_eq!(violation.steps()[2].server, 0);
     }
 
     #[test]
