@@ -15,7 +15,9 @@ const REST_MAX: usize = 10;
 pub(crate) fn around(lines: &[&str], head: usize, at: usize) -> Range<usize> {
     let end = end_of_function(lines, head).max(at);
     let lock = (head..=at).rfind(|it| takes_lock(lines[*it]));
-    let last = lock.map_or(end, |lock| release(lines, lock).max(at));
+    // The branches of a `select` after the release decide what happens when it wakes.
+    let own_end = first_line(lines, at, |_, depth| depth <= 0).min(end);
+    let last = lock.map_or(end, |lock| release(lines, lock).max(own_end));
     let last = if end <= last + REST_MAX { end } else { last };
     let first = head.max((at + REST_MAX).saturating_sub(LINES_MAX));
     first..(last + 1).min(first + LINES_MAX)
@@ -90,6 +92,12 @@ mod tests {
     fn a_send_shows_the_section_that_prepared_it() {
         let function = "fn f() {|it.lock()|bug|drop(it)|HERE|}";
         assert_eq!(shown(&format!("{function}|fn g() {{|}}")), function);
+    }
+
+    #[test]
+    fn a_wait_after_the_release_is_shown_with_its_branches() {
+        let section = "func f() {|mu.Lock()|mu.Unlock()|select { // HERE|case <-done:|bug|}";
+        assert_eq!(shown(&format!("{section}|{}}}", "d|".repeat(REST_MAX))), section);
     }
 
     #[test]
