@@ -1,4 +1,4 @@
-//! What all clients of one store share: the record of their operations, and a watch on their waits.
+//! The shared state of a store's clients: the record of their operations, and a watch on their waits.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
