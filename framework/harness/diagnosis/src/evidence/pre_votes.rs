@@ -76,15 +76,13 @@ impl<'a> FailedRun<'a> {
     /// Reports the pre-vote `call`, and whether one of the two servers had a leader.
     fn explain_answer_to_pre_vote(&mut self, call: &Call) {
         self.add_exchange(&format!("{} asked with", self.name(call.from)), call);
-        if let Some(time) = self.had_leader(call.to, call.arrived) {
+        if let Some(time) = self.had_leader(call.to, call.arrived).map(span) {
             let voter = self.name(call.to);
-            let time = span(time);
             let reason =
                 format!("{voter} granted it {time} after it had sent or accepted AppendEntries");
             self.clue(&[Q2], Strength::Strong, &reason);
-        } else if let Some(time) = self.had_leader(call.from, call.delivered) {
+        } else if let Some(time) = self.had_leader(call.from, call.delivered).map(span) {
             let name = self.name(call.from);
-            let time = span(time);
             let reason =
                 format!("{name} got that reply {time} after it had sent or accepted AppendEntries");
             self.clue(&[Q2], Strength::Strong, &reason);

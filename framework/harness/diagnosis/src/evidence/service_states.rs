@@ -15,6 +15,7 @@ use labrt_host::Place;
 use super::acts::RECENTLY;
 use super::failed_run::FailedRun;
 use super::steps::Line;
+use super::writes::contains;
 
 /// The sections of one state of a service, by server. Each list spans the server's restarts.
 pub(super) type ServiceSections = BTreeMap<Party, Vec<SectionId>>;
@@ -63,11 +64,14 @@ impl<'a> FailedRun<'a> {
     fn reset_actions(&self, server: Party) -> Vec<&'a ServerAction> {
         let snapshots = &self.trace.snapshots;
         let is_of_leader = |save: &ServerAction| {
-            let origin = snapshots.last(server, save.at).and_then(|it| snapshots.origin(it));
-            origin.is_none_or(|origin| origin.by != server)
-                && self.calls().any(|call| {
-                    (call.to, call.rpc.is_snapshot()) == (server, true)
-                        && call.arrived.is_some_and(|at| at <= save.at && save.at < at + RECENTLY)
+            let Some(saved) = snapshots.last(server, save.at) else { return false };
+            // The service's own snapshot may equal an older one of another server.
+            let is_by_raft = saved.context.is_none_or(|it| !self.is_of_service(it.place));
+            let mut calls = self.calls().filter(|it| it.to == server && it.rpc.is_snapshot());
+            snapshots.origin(saved).is_none_or(|origin| origin.by != server)
+                && calls.any(|call| {
+                    call.arrived.is_some_and(|at| at <= save.at && save.at < at + RECENTLY)
+                        && (is_by_raft || saved.bytes.iter().all(|it| contains(&call.request, it)))
                 })
         };
         let is_reset = |action: &&ServerAction| match action.kind {
