@@ -29,6 +29,11 @@ pub(super) fn check(operations: &[Operation]) -> Result<(), Failure> {
     let misfit = if is_same { strict } else { lenient };
     let violation =
         match blocked(operations, &misfit.evidence).and_then(|it| missing_write(operations, it)) {
+            // The trail follows a value by its text, and gob leaves out an empty one.
+            Some(("", _)) => {
+                let seen = format!("the put of an empty value is missing\n{misfit}");
+                Violation::new(Breach::WRITE_MISSING, ONE_ORDER, seen)
+            }
             Some((value, is_latest)) => {
                 let seen =
                     format!("`{value}` is missing; it was acknowledged or read before\n{misfit}");

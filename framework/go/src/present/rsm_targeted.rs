@@ -89,7 +89,7 @@ pub(super) fn deposed_leader(lab: &Lab) {
 pub(super) fn stalled_snapshots(lab: &Lab) {
     let counters = Counters::start(lab, KvSetup { snapshot_above: Some(300), ..KvSetup::THREE });
     let everyone = counters.everyone();
-    for round in 0..12 {
+    for round in 0..24 {
         counters.stall_all(Some(Stalls { one_in: 4, longest: Duration::from_millis(20) }));
         let away = (counters.leader() + 1) % counters.len();
         let mut among = everyone.clone();
@@ -97,8 +97,11 @@ pub(super) fn stalled_snapshots(lab: &Lab) {
             among = counters.all_but(away);
             counters.divide(&[&[away], &among]);
         }
+        let furthest = || among.iter().map(|it| counters.count(*it)).max().unwrap_or(0);
+        // A later snapshot may replace a wrong one, so the fault comes while operations still arrive.
+        let goal = furthest() + counters.random(5..15);
         let clients: Vec<_> = (0..4).map(|_| counters.begin_increments(&among, 5)).collect();
-        counters.sleep_ms(counters.random(300..1200));
+        counters.wait_until(LIMIT, 2, || goal <= furthest());
         if among == everyone {
             counters.restart_servers(&everyone);
         } else {

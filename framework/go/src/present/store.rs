@@ -100,7 +100,8 @@ impl Store {
         self.lead_in_turn(|majority| {
             let keys = keys.to_vec();
             self.serve(majority, move |client| {
-                update(client, "turn", 0);
+                // A key of its own: a server that has missed one put also refuses the later ones.
+                update(client, &format!("turn {}", client.number()), 0);
                 keys.iter().for_each(|key| drop(client.get(key)));
             });
         });

@@ -82,27 +82,32 @@ pub(super) fn stale_leader(lab: &Lab) {
 pub(super) fn every_replica(lab: &Lab) {
     Store::run(lab, KvSetup { snapshot_above: Some(500), ..KvSetup::THREE }, |store| {
         let keys = keys(4);
-        let write = |among: &[usize], keys: Vec<String>| {
-            store.serve(among, move |client| {
-                (0..).zip(&keys).for_each(|(count, key)| update(client, key, count));
-                // gob leaves out an empty value, so a careless `Restore` keeps the old one.
-                let version = client.version("k0");
-                client.put("k0", if version < 2 { "not empty" } else { "" }, version);
+        store.serve(&store.everyone(), |client| update(client, "k0", 0));
+        store.sleep_ms(500); // The followers execute the put too.
+        // gob leaves out an empty value, so a careless `Restore` keeps the old one. That round comes last,
+        // because a report can follow only a value with a text.
+        for clears in [false, true] {
+            let away = (store.leader() + 1) % store.len();
+            store.divide(&[&[away], &store.all_but(away)]);
+            let written = keys.clone();
+            store.serve(&store.all_but(away), move |client| {
+                if clears {
+                    let version = client.version("k0");
+                    client.put("k0", "", version);
+                } else {
+                    (0..).zip(&written).for_each(|(count, key)| update(client, key, count));
+                }
                 // These entries push the others into a snapshot.
                 (0..20).for_each(|count| update(client, "filler", 100 + count));
             });
-        };
-        write(&store.everyone(), keys[..2].to_vec());
+            store.connect_all();
+            store.read_each_replica(&keys);
+            store.check_history();
 
-        let away = (store.leader() + 1) % store.len();
-        store.divide(&[&[away], &store.all_but(away)]);
-        write(&store.all_but(away), keys.clone());
-        store.connect_all();
-        store.read_each_replica(&keys);
-        store.check_history();
-
-        store.restart_servers(&store.everyone());
-        store.read_each_replica(&keys);
+            store.restart_servers(&store.everyone());
+            store.read_each_replica(&keys);
+            store.check_history();
+        }
     });
 }
 
