@@ -14,7 +14,7 @@ fn edition_2025_passes_without_a_raft() {
         .passes()
         .says("the edition of 2025")
         .says("1A    lab 2")
-        .says("skipped 1A::many_clerks, because the lab cannot measure Go's heap")
+        .says("skipped 1A::many_clerks (TestMemPutManyClientsReliable), because the lab cannot measure Go's heap")
         .says("in 66 runs")
         .lacks("Warnings");
 }

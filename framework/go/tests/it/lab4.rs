@@ -42,7 +42,7 @@ fn edition_2024_calls_it_lab_5() {
         .run("4A::moves")
         .passes()
         .says("4A    5A")
-        .says("lab 4 is the sharded service here");
+        .says("4A tests shardctrler here; for your 4A, write 3A");
 }
 
 #[test]

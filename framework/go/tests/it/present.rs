@@ -89,7 +89,7 @@ fn a_clerk_may_doubt_every_refusal_and_submit_may_take_one_caller_at_a_time() {
         .edit("mu        sync.Mutex\n\tconsensus", "mu, turn sync.Mutex\n\tconsensus")
         .run("3S same_index early_result 3A::concurrent every_version")
         .exits(0)
-        .says("in 12 runs");
+        .says("in 11 runs");
 }
 
 #[test]
@@ -203,7 +203,7 @@ fn a_snapshot_has_another_state_than_its_index() {
         &format!("go func(index int) {{ {} }}(r.executed)", save.replace("r.executed", "index")),
     );
     solution.run("rsm_snapshot").passes();
-    finds(&solution, "stalled_snapshots", "a state machine skips or repeats an operation")
+    finds(&solution, "3X::stalled_snapshots", "a state machine skips or repeats an operation")
         .says(&format!("code    {}, in `trim`", solution.line_of("go func(index int)")));
 }
 
@@ -218,7 +218,15 @@ fn a_follower_ignores_the_state_in_a_snapshot() {
     let solution = Solution::present()
         .edit("kv.records = restored", "if len(kv.records) == 0 { kv.records = restored }");
     finds(&solution, "every_replica", "a read lacks a write that was acknowledged before it")
+        .says("took the snapshot, which has that value")
         .says("in `Restore`");
+}
+
+#[test]
+fn a_follower_keeps_a_value_that_is_empty_in_the_snapshot() {
+    let merge = "for key, it := range restored { if it.Value == \"\" { it.Value = kv.records[key].Value }; kv.records[key] = it }";
+    let solution = Solution::present().edit("kv.records = restored", merge);
+    finds(&solution, "every_replica", "K8").lacks("no entry in the messages");
 }
 
 #[test]

@@ -35,5 +35,8 @@ fn a_print_shows_in_the_trace_and_does_not_change_the_run() {
 #[test]
 fn a_stress_run_counts_the_failures() {
     let solution = Solution::correct().edit("rf.committed.Signal()", "");
-    solution.run("basic_agree --runs 5").exits(1).says("2B::basic_agree (5 of 5 runs)");
+    solution
+        .run("basic_agree --runs 5")
+        .exits(1)
+        .says("2B::basic_agree (TestBasicAgree2B) (5 of 5 runs)");
 }

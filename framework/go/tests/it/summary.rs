@@ -56,9 +56,9 @@ fn a_failure_shows_at_once_and_an_interrupt_prints_the_summary() {
             let mut child =
                 command.process_group(0).stdout(Stdio::piped()).stderr(Stdio::piped()).spawn()?;
             let mut lines = BufReader::new(child.stderr.take().expect("it is piped")).lines();
-            assert!(
-                lines.any(|line| line.is_ok_and(|line| line.contains("bug: a server does not")))
-            );
+            assert!(lines.any(|line| {
+                line.is_ok_and(|line| line.contains("bug in TestBasicAgree2B: a server"))
+            }));
             send(Pid::from_child(&child), Signal::INT)?;
             let output = child.wait_with_output()?;
             assert_eq!(output.status.signal(), Some(Signal::INT.as_raw()));

@@ -61,7 +61,7 @@ fn a_persist_that_returns_at_once_is_not_written_yet() {
         .run("persist1 one_vote stalled_handlers")
         .exits(1)
         .says("0 bugs and 0 risks")
-        .says("failed  2C::persist1, because part 2C is not written yet")
+        .says("failed  2C::persist1 (TestPersist12C),\n        because part 2C is not written yet")
         .says("in 2 runs");
 }
 
