@@ -101,7 +101,7 @@ breaches! {
     // MIT's present edition has a replicated state machine, and a store with versions on top of it.
     WRONG_RESULT: Harm, proves ["K2", "K4"], follows Actor,
         "`Submit` returns `OK` without the result of its own operation";
-    RESULT_MISSED: Limit, suggests ["L2", "K2"], follows Actor,
+    RESULT_MISSED: Limit, suggests ["K2", "L2"], follows Actor,
         "`Submit` misses the result of its operation, although its server still leads",
         hint "register the waiter before the result can arrive: hold your lock from `start` until then";
     SUBMIT_GIVES_UP: Limit + own_limit, suggests ["K2"], follows Actor,
