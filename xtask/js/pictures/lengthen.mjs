@@ -21,7 +21,9 @@ export function lengthen(file, count, folder) {
     if (picture.events.length < 2) throw new Error(`${file} has no events to repeat`);
     const events = repeat(picture.events.slice(0, -1), count);
     const failure = { at: events[count - 1].at, lane: 0, words: "the end", kind: "failure", cause: count - 1 };
-    return JSON.stringify({ ...picture, events: [...events, failure] }).replaceAll("<", "\\u003c");
+    // The repeated events have no identifiers, so no step can refer to one.
+    const report = picture.report && { ...picture.report, trail: [] };
+    return JSON.stringify({ ...picture, report, events: [...events, failure] }).replaceAll("<", "\\u003c");
   });
   const copy = path.join(folder, `${path.basename(file, ".html")}-${count}-events.html`);
   fs.writeFileSync(copy, html);
