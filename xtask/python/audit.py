@@ -20,7 +20,7 @@ from truth import Server, read_servers
 
 # Matches the reasons that state no fact: they only refer to other lines of the failure, or to its
 # test.
-NO_FACT = re.compile("the (?:facts above|earlier facts) |this test targets it|the assertion names it|the first step of")
+NO_FACT = re.compile("the (?:facts above|facts under `other`|earlier facts) |this test targets it|the assertion names it|the first step of")
 # The audit can judge only sentences that name a server.
 ABOUT_SERVER = re.compile(r"\b(?:server|leader) \d")
 # The audit fails if it can read less than these shares, so that a rewording cannot switch it off.

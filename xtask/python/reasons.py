@@ -14,6 +14,10 @@ def sent(server: Server, method: str) -> list[Request]:
     return [it for it in server.requests if it.method == method]
 
 
+def is_snapshot(request: str) -> bool:
+    return request.startswith("(") and len(scalars(request.split("{")[0])) == 4
+
+
 @claim(rf"{AT} restarted")
 def has_restarted(server: Server, match: Match) -> bool | None:
     starts = server.messages["start"]
@@ -121,8 +125,15 @@ def has_got_entry(server: Server, match: Match) -> bool:
     rf"{SERVER} (?:installed a snapshot|got a snapshot after that write)",
 )
 def has_got_snapshot(server: Server, match: Match) -> bool:
-    requests = [it for it in server.values("request", time_us(match)) if it.startswith("(")]
-    return any(len(scalars(it.split("{")[0])) == 4 for it in requests)
+    return any(map(is_snapshot, server.values("request", time_us(match))))
+
+
+@claim(rf"{SERVER} has received no snapshot from a leader since its restart")
+def has_got_no_snapshot_since_restart(server: Server, _: Match) -> bool | None:
+    if not (starts := server.messages["start"]):
+        return None
+    restart_us, _value = starts[-1]
+    return not any(restart_us < at and is_snapshot(it) for at, it in server.messages["request"])
 
 
 @claim(rf"{AT} [^\n]*?(?:got|refused|accepted|answered) a (?:request|leader) of (?:the earlier )?{TERM}")

@@ -76,6 +76,13 @@ class Facts(unittest.TestCase):
                 self.assertEqual(audit_of(true, run=run).false_facts, [])
                 self.assertEqual(len(audit_of(true.replace(part, false), run=run).false_facts), 1)
 
+    def test_only_a_snapshot_after_the_restart_counts(self):
+        sentence = "server 0 has received no snapshot from a leader since its restart"
+        snapshot, heartbeat = "(2, 1, 9, 2)", "(2, 1, 9, 2, 0, 9)"
+        for before, after, false_count in [(snapshot, heartbeat, 0), (heartbeat, snapshot, 1)]:
+            audit = audit_of(sentence, run=[(1000, "request", before), (2000, "start", "true"), (3000, "request", after)])
+            self.assertEqual((audit.fact_count, len(audit.false_facts)), (1, false_count))
+
     def test_a_fact_without_its_truth_is_neither_true_nor_false(self):
         audit = audit_of("server 0 leads term 1", is_cut=True)
         self.assertEqual((audit.fact_count, audit.unknown_count, audit.false_facts), (0, 1, []))
