@@ -2,6 +2,7 @@
 // `cargo test -p grader --test browser` writes the pages and runs this.
 
 import assert from "node:assert/strict";
+import { readFile } from "node:fs/promises";
 import { test } from "node:test";
 import { pathToFileURL } from "node:url";
 import { launch } from "./browser.mjs";
@@ -50,4 +51,21 @@ test("links lead from the class to a picture, and each page fits a phone", async
   await assertFits("the picture");
   const height = await page.locator("#story").evaluate(story => story.clientHeight);
   assert.ok(STORY_HEIGHT_MIN <= height, `the story is ${height} pixels high, but needs ${STORY_HEIGHT_MIN}`);
+});
+
+test("the labels of the histogram fit their bars, whatever the maximum", async t => {
+  const browser = await launch();
+  t.after(() => browser.close());
+  const html = await readFile(classPage, "utf8");
+  for (const pointsMax of [20, 120, 300, 1200]) {
+    const page = await browser.newPage(PHONE);
+    await page.setContent(html.replace(/"points_max":[\d.]+/g, `"points_max":${pointsMax}`));
+    const bars = page.locator("#histogram li");
+    assert.match(await bars.last().getAttribute("title"), new RegExp(`–${pointsMax} points`));
+    for (const width of [PHONE.width, 1000]) {
+      await page.setViewportSize({ ...PHONE, width });
+      const cut = await bars.evaluateAll(all => all.filter(bar => bar.scrollWidth > bar.clientWidth).map(bar => bar.title));
+      assert.deepEqual(cut, [], `at a width of ${width} pixels`);
+    }
+  }
 });

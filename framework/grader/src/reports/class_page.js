@@ -126,7 +126,7 @@ function showHistogram() {
     const range = `${at * width}–${Math.min(pointsMax, (at + 1) * width)}`;
     const title = `${range} points: ${counted(count, "submission")}`;
     const space = make("div", { className: "space" }, make("span", {}, count ? String(count) : ""), bar);
-    return make("li", { title }, space, make("span", { className: "range" }, range));
+    return make("li", { title }, space, make("span", { className: "tick" }, String(at * width)));
   });
   find("histogram").append(...bars);
 }
