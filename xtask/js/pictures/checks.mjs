@@ -74,7 +74,8 @@ async function* checkStates(page) {
   const time = (await field.getAttribute("title"))?.match(/\d+\.\d+ s/)?.[0] ?? "no time";
   const opening = page.url();
   await field.click();
-  if (!await isOnScreen(page.locator("#states .changed").first())) yield `after a click on ${name}, its change is out of sight`;
+  // A long value can be higher than the panel, so this looks at the name, which is in its first line.
+  if (!await isOnScreen(page.locator("#states .changed th button").first())) yield `after a click on ${name}, its change is out of sight`;
   await page.reload();
   if (!(await page.locator("#moment h2").first().innerText()).includes(time)) yield `a click on ${name} and a reload do not lead to ${time}`;
   const changed = await page.locator("#states .changed th").allInnerTexts();
