@@ -2,5 +2,6 @@
 
 mod common;
 mod death;
+mod fairness;
 mod panics;
 mod runs;
