@@ -44,6 +44,40 @@ pub(super) fn optimised_target(workspace: &Path) -> PathBuf {
 /// Whether the battery of the working tree was ever built. A wrong answer only costs time.
 pub(super) fn has_battery(workspace: &Path) -> bool {
     let target = std::env::var_os("CARGO_TARGET_DIR").unwrap_or_else(|| "target".into());
-    let names = names_in(&workspace.join(target).join("debug/deps"));
-    names.iter().any(|name| name.starts_with("battery-"))
+    is_battery_in(&workspace.join(target))
+}
+
+fn is_battery_in(target: &Path) -> bool {
+    let builds = target.join("debug/build/lab-tests");
+    let outputs = |build: String| names_in(&builds.join(build).join("out"));
+    // `cargo check` leaves only files with an extension.
+    let is_program = |name: String| name.starts_with("battery-") && !name.contains('.');
+    names_in(&builds).into_iter().flat_map(outputs).any(is_program)
+}
+
+#[cfg(test)]
+mod tests {
+    use std::fs;
+    use std::process::Command;
+
+    use super::*;
+
+    #[test]
+    fn the_battery_is_found_where_cargo_builds_it() {
+        let folder = tempfile::tempdir().expect("a folder");
+        let lab = folder.path();
+        let manifest = "[package]\nname = 'lab-tests'\nedition = '2024'\n[workspace]\n\
+                        [[test]]\nname = 'battery'\npath = 'battery.rs'\nharness = false\n";
+        fs::write(lab.join("Cargo.toml"), manifest).expect("a file");
+        fs::write(lab.join("battery.rs"), "fn main() {}").expect("a file");
+        let is_found_after = |command: &str| {
+            let mut cargo = Command::new(env!("CARGO"));
+            cargo.args([command, "--quiet", "--test", "battery"]).current_dir(lab);
+            cargo.env("CARGO_TARGET_DIR", "target").env("CARGO_BUILD_BUILD_DIR", "target");
+            assert!(cargo.status().expect("cargo runs").success());
+            is_battery_in(&lab.join("target"))
+        };
+        assert!(!is_found_after("check"));
+        assert!(is_found_after("build"));
+    }
 }
