@@ -37,7 +37,8 @@ impl Settings {
         mut variables: impl Iterator<Item = String>,
     ) -> Self {
         let change_builds = variables.any(|name| {
-            !name.ends_with("_DIR") && CHANGING_VARIABLES.iter().any(|it| name.starts_with(it))
+            let is_listed = CHANGING_VARIABLES.iter().any(|it| name.starts_with(it));
+            name == "RUSTC" || is_listed && !name.ends_with("_DIR")
         });
         let mut settings = Settings { change_builds, ..Settings::default() };
         let above = folder.ancestors().map(|folder| folder.join(".cargo"));
@@ -103,6 +104,7 @@ mod tests {
     #[test]
     fn only_settings_that_change_the_compiled_code_count() {
         assert_eq!(found("build.jobs = 3\nnet.offline = true", "CARGO_TARGET_DIR"), (false, false));
+        assert_eq!(found("", "RUSTC"), (true, false));
         assert_eq!(found("build.rustc-wrapper = \"sccache\"", "HOME"), (false, true));
         assert_eq!(found("target.'cfg(unix)'.linker = \"clang\"", "HOME"), (true, false));
         let handed_out = include_str!("../../../../handout/.cargo/config.toml");

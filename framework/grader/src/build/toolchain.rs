@@ -30,7 +30,7 @@ pub(super) struct Toolchain {
     cargo_home: PathBuf,
     /// The target of this machine, such as `x86_64-unknown-linux-gnu`.
     pub(super) host: String,
-    /// For example `rustc 1.95.0 (59807616e 2026-04-14)`.
+    /// For example `rustc 1.100.1 (20ddd0171 2026-11-25)`.
     pub(super) version: String,
     pub(super) settings: Settings,
     /// The build of the framework that its cargo commands must be able to reuse.
@@ -64,7 +64,8 @@ impl Toolchain {
     /// `target`.
     fn fixed(&self, target: &Path) -> Vec<(String, String)> {
         let mut fixed = vec![
-            ("RUSTC", text(&self.rustc)),
+            // Not `RUSTC`: a build script that watches it would have to run again in the sandbox.
+            ("CARGO_BUILD_RUSTC", text(&self.rustc)),
             ("CARGO_HOME", text(&self.cargo_home)),
             ("CARGO_TARGET_DIR", text(target)),
             ("CARGO_BUILD_BUILD_DIR", text(target)),
