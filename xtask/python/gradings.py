@@ -71,7 +71,7 @@ def run_mutants(mutants: dict[str, Sources], folder: Path, flags: list[str]) -> 
         for name, sources in mutants.items():
             write(sources, Path(parent) / name)
         command = ["./grade.sh", "mutants", "--sources", parent, "--until", "over", "--reports", str(folder / "reports")]
-        code = subprocess.run(command + flags, cwd=ROOT, stdout=output).returncode
+        code = subprocess.run(command + flags, cwd=ROOT, stdout=output, check=False).returncode
     if code not in (0, 1, 5):
         raise SystemExit(f"./grade.sh mutants ended with code {code}; the same command continues")
     return code

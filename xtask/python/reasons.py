@@ -1,6 +1,19 @@
 """The claims that trails and the reasons for guesses make about a server's past, each with its check."""
 
-from claims import INDEX, SERVER, SET, TERM, TIME, VOTERS, Match, claim, is_quorum, number, sets_in, time_us
+from claims import (
+    INDEX,
+    SERVER,
+    SET,
+    TERM,
+    TIME,
+    VOTERS,
+    Match,
+    claim,
+    is_quorum,
+    number,
+    sets_in,
+    time_us,
+)
 from truth import TOLERANCE_US, Request, Server, scalars
 
 AT = rf"^at {TIME}, {SERVER}"

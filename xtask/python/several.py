@@ -6,7 +6,7 @@ from statistics import mean
 
 from figures import publish
 from gradings import Case, Failure, Report, grade, named_rules
-from solutions import DoesNotFit, Bug, catalogue
+from solutions import Bug, DoesNotFit, catalogue
 
 # Each plan has the crates to grade, and the numbers of mutants, pairs and triples to draw from
 # them. Each mutant is reused in several combinations, because it must also be graded alone.

@@ -36,7 +36,8 @@ def main() -> int:
     shutil.rmtree(FOLDER, ignore_errors=True)
     write_class(names, FOLDER / "class")
     flags = ["--clock", "virtual", "--profile", "release", "--out", str(FOLDER / "results")]
-    code = subprocess.run(["./grade.sh", str(FOLDER / "class"), *sys.argv[1:], *flags], cwd=ROOT).returncode
+    command = ["./grade.sh", str(FOLDER / "class"), *sys.argv[1:], *flags]
+    code = subprocess.run(command, cwd=ROOT, check=False).returncode
     if code not in (0, 1, 2):  # Other exit codes are errors, not verdicts.
         return code
 

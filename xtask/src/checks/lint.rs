@@ -72,7 +72,7 @@ fn javascript(sh: &Shell) -> Result<()> {
     cmd!(sh, "{bin}/eslint --config xtask/js/eslint.config.mjs {all...}").run()?;
     let sources = linted(sh, &["*.js", "*.mjs", "*.d.ts", ":!*.test.*js"])?;
     let tsc = cmd!(sh, "{bin}/tsc --strict --allowJs --checkJs --noEmit --skipLibCheck");
-    tsc.args(["--target", "es2023", "--module", "nodenext"])
+    tsc.args(["--target", "esnext", "--module", "nodenext"])
         .args(["--typeRoots", "xtask/js/node_modules/@types", "--types", "node"])
         .args(sources)
         .run()?;
