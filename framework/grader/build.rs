@@ -55,7 +55,7 @@ fn pieces(root: &Path) -> Result<Vec<PathBuf>, Box<dyn Error>> {
     Ok(layout::installed(&manifest).into_iter().map(|name| root.join(name)).collect())
 }
 
-fn add_files(piece: &Path, files: &mut Vec<PathBuf>) -> walkdir::Result<()> {
+fn add_files(piece: &Path, files: &mut Vec<PathBuf>) -> Result<(), walkdir::Error> {
     let is_built = |it: &DirEntry| it.file_name() == "target" || it.file_name() == "node_modules";
     for entry in WalkDir::new(piece).into_iter().filter_entry(|it| !is_built(it)) {
         let entry = entry?;

@@ -4,6 +4,7 @@ use std::fs;
 use std::path::Path;
 
 use anyhow::Result;
+use walkdir::WalkDir;
 use xshell::{Shell, cmd};
 
 use crate::shell;
@@ -46,20 +47,36 @@ pub fn copy_project(to: &Path) -> Result<()> {
 /// # Errors
 /// If the project is not built, or a file cannot be copied.
 pub fn share_build(workspace: &Path) -> Result<()> {
-    let sh = shell::new()?;
-    let deps = sh.create_dir(workspace.join("target/debug/deps"))?;
-    let mut copied = vec![".fingerprint".to_owned(), "build".to_owned()];
-    sh.change_dir("target/debug");
-    for file in sh.read_dir("deps")? {
-        let name = file.file_name().unwrap_or_default().to_string_lossy();
+    let root = shell::root();
+    for entry in WalkDir::new(root.join("target/debug/build")) {
+        let entry = entry?;
+        let from = entry.path();
+        let name = entry.file_name().to_string_lossy();
+        let to = workspace.join(from.strip_prefix(&root)?);
+        if entry.file_type().is_dir() {
+            fs::create_dir_all(to)?;
+            continue;
+        }
+        let about = fs::metadata(from)?;
         let is_library = [".rlib", ".rmeta", ".so"].iter().any(|it| name.ends_with(it));
-        let is_program = ["raftlab-", "lab_serve-", "xtask-"].iter().any(|it| name.starts_with(it));
+        // A copy needs none of the test programs. Only they have a hash and no extension.
+        if from.extension().is_none()
+            && name.contains('-')
+            && from.parent().is_some_and(|it| it.ends_with("out"))
+        {
+            continue;
+        }
+        // An earlier call may have left a link, through which a copy would change the original.
+        if to.exists() {
+            fs::remove_file(&to)?;
+        }
         // Cargo replaces a library, and never writes into one, so a hard link is safe.
-        if is_program || (is_library && fs::hard_link(&file, deps.join(&*name)).is_err()) {
-            copied.push(format!("deps/{name}"));
+        if !is_library || fs::hard_link(from, &to).is_err() {
+            fs::copy(from, &to)?;
+            fs::File::open(&to)?.set_modified(about.modified()?)?;
         }
     }
-    Ok(cmd!(sh, "cp --parents -a --remove-destination {copied...} {deps}/..").quiet().run()?)
+    Ok(())
 }
 
 #[cfg(all(test, target_os = "linux"))]

@@ -8,6 +8,7 @@
 //! The files only look for our own messages, because the compiler's wording changes from version to
 //! version.
 
+use std::env::consts::DLL_SUFFIX;
 use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::Command;
@@ -65,6 +66,11 @@ fn dependencies(workspace: &Path) -> Vec<String> {
         };
         let file = libraries.iter().find(is_it).unwrap_or_else(|| panic!("no library of {name}"));
         options.extend(["--extern".to_owned(), format!("{name}={file}")]);
+    }
+    // Each crate has a folder of its own.
+    for file in
+        messages.split('"').filter(|word| word.ends_with(".rlib") || word.ends_with(DLL_SUFFIX))
+    {
         let folder = Path::new(file).parent().expect("a folder");
         options.extend(["-L".to_owned(), format!("dependency={}", folder.display())]);
     }

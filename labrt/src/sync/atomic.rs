@@ -48,13 +48,26 @@ macro_rules! atomic {
                 ) -> Result<$value, $value>;
                 /// Replaces the value with the result of `f`, in one operation. Returns the old
                 /// value, in `Err` if `f` returned `None`.
-                fetch_update(
+                try_update(
                     set_order: Ordering, fetch_order: Ordering, f: impl FnMut($value) -> Option<$value>
                 ) -> Result<$value, $value>;
+                /// Replaces the value with the result of `f`, in one operation. Returns the old value.
+                update(set_order: Ordering, fetch_order: Ordering, f: impl FnMut($value) -> $value) -> $value;
                 $(
                     #[doc = concat!("Like std's `", stringify!($extra), "`. Returns the old value.")]
                     $extra(value: $value, order: Ordering) -> $value;
                 )*
+            }
+
+            /// std's other name for `try_update`.
+            #[track_caller]
+            pub fn fetch_update(
+                &self,
+                set_order: Ordering,
+                fetch_order: Ordering,
+                f: impl FnMut($value) -> Option<$value>,
+            ) -> Result<$value, $value> {
+                self.try_update(set_order, fetch_order, f)
             }
 
             /// Like `compare_exchange`, but under the real clock it may fail spuriously.

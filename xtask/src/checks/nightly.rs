@@ -1,5 +1,5 @@
-//! Grades submissions with the nightly toolchain and cargo's new layout of the build folder. The
-//! grader must still refuse the submissions that use something banned.
+//! Grades submissions with the nightly toolchain and a separate build folder. The grader must still
+//! refuse the submissions that use something banned.
 
 use std::path::PathBuf;
 
@@ -11,8 +11,6 @@ use crate::shell::{self, ExitCodes, find};
 use crate::workspace;
 
 const CARGO_SETTINGS: &str = r#"
-[unstable]
-build-dir-new-layout = true
 [build]
 build-dir = "{workspace-root}/target/parts"
 "#;

@@ -33,12 +33,12 @@ pub(crate) enum Compiler {
 impl Compiler {
     fn config(self) -> Config {
         let mut config = Config::new();
-        config
-            .async_support(true)
-            .max_wasm_stack(STACK_BYTES)
-            .async_stack_size(STACK_BYTES + (1 << 20));
+        config.max_wasm_stack(STACK_BYTES).async_stack_size(STACK_BYTES + (1 << 20));
         // Go prints its own tracebacks.
-        config.wasm_backtrace(false).native_unwind_info(false).generate_address_map(false);
+        config
+            .wasm_backtrace_max_frames(None)
+            .native_unwind_info(false)
+            .generate_address_map(false);
         if tight_limit().is_some() {
             // Code without bounds checks needs 4 GiB of addresses for each memory, however small.
             config.memory_reservation(TIGHT_MEMORY_BYTES_MAX).memory_guard_size(1 << 16);

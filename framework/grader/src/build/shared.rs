@@ -12,6 +12,7 @@ use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
 
 use walkdir::WalkDir;
+use walkdir::os::unix::MetadataExt as _;
 
 use super::foreign;
 use crate::support::files::copy_file;
@@ -107,7 +108,7 @@ impl SharedBuild {
     }
 }
 
-/// The first hash in a path, such as `debug/deps/librand-b555fdc1f6d9caf5.rlib`.
+/// The first hash in a path, such as `debug/build/rand/b555fdc1f6d9caf5/out`.
 fn hash_in(path: &Path) -> Option<String> {
     let is_hash =
         |word: &&str| word.len() == HASH_DIGITS && word.bytes().all(|it| it.is_ascii_hexdigit());

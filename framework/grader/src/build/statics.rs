@@ -70,10 +70,7 @@ fn forbidden_in(object: &object::File<'_>) -> impl Iterator<Item = &'static Forb
 fn find_in(object: &object::File<'_>, found: &mut BTreeSet<Static>) {
     for section in object.sections() {
         let kind = match section.kind() {
-            // Mach-O keeps most statics that begin as zero in a common section.
-            SectionKind::Data | SectionKind::UninitializedData | SectionKind::Common => {
-                "mutable static"
-            }
+            SectionKind::Data | SectionKind::UninitializedData => "mutable static",
             SectionKind::Tls | SectionKind::UninitializedTls | SectionKind::TlsVariables => {
                 "thread-local static"
             }

@@ -1,5 +1,4 @@
 //! The user's settings of cargo change no grading, and those of the caller's folder are never read.
-//! `cargo xtask release nightly` tries cargo's new layout of the build folder.
 
 use std::fs;
 use std::path::Path;

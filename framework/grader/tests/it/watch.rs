@@ -2,6 +2,7 @@
 
 use std::fs;
 use std::io::{Read, Write};
+use std::num::NonZeroU16;
 use std::process::{Child, Command, Stdio};
 use std::thread;
 use std::time::{Duration, Instant};
@@ -153,8 +154,8 @@ fn an_unknown_part_ends_it() {
 #[cfg(target_os = "linux")]
 #[test]
 fn a_terminal_gets_one_screen_that_keeps_the_commands_of_a_long_failure() {
-    const ROWS: u16 = 20;
-    const COLUMNS: u16 = 80;
+    const ROWS: NonZeroU16 = NonZeroU16::new(20).expect("not zero");
+    const COLUMNS: NonZeroU16 = NonZeroU16::new(80).expect("not zero");
     let screen = |bytes: &[u8]| {
         let mut terminal = vt100::Parser::new(ROWS, COLUMNS, 0);
         terminal.process(bytes);

@@ -134,9 +134,9 @@ pub(crate) struct Found<'a> {
 pub struct Fields<'a> {
     found: [Option<Found<'a>>; Field::COUNT],
     /// All fields that the paper does not have, without those that are structs.
-    pub(crate) extras: SmallVec<[(&'a [u8], Value<'a>); 2]>,
+    pub(crate) extras: SmallVec<(&'a [u8], Value<'a>), 2>,
     /// The names of the nested structs and variants.
-    pub(crate) wrappers: SmallVec<[&'a [u8]; 2]>,
+    pub(crate) wrappers: SmallVec<&'a [u8], 2>,
     numbering: Numbering,
 }
 

@@ -45,7 +45,7 @@ struct Progress {
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Committed {
     /// The servers that have applied it.
-    pub servers: SmallVec<[usize; 8]>,
+    pub servers: SmallVec<usize, 8>,
     /// Its command; `None` if no server has applied it.
     pub command: Option<Command>,
 }
@@ -206,7 +206,7 @@ impl AppliedLog {
     pub fn committed(&self, index: u64) -> Committed {
         let records = self.0.lock();
         let has_it = |server: &usize| index <= records.servers[*server].reached;
-        let servers: SmallVec<_> = (0..records.servers.len()).filter(has_it).collect();
+        let servers: SmallVec<_, _> = (0..records.servers.len()).filter(has_it).collect();
         let command = if servers.is_empty() { None } else { records.at(index) };
         Committed { command: command.map(|(command, _)| command.clone()), servers }
     }

@@ -62,7 +62,7 @@ impl CheckClient {
 
     /// Runs operations until the task is aborted. An operation in flight then stays pending.
     pub(super) async fn work(mut self) {
-        for count in 0.. {
+        for count in 0..u64::MAX {
             let input = self.draw(count);
             self.operate(input).await;
             sleep(Duration::from_millis(rand::random_range(0..20))).await;

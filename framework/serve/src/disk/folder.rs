@@ -1,10 +1,8 @@
 //! Opens a data folder: one process at a time, and only the server that it belongs to.
 
-use std::fs::{self, File};
+use std::fs::{self, File, TryLockError};
 use std::io;
 use std::path::{Path, PathBuf};
-
-use fs4::{FileExt, TryLockError};
 
 use super::error::DiskError;
 use super::format::{self, Contents, Owner};
@@ -87,7 +85,7 @@ fn lock(folder: &Path) -> Result<File, DiskError> {
     fs::create_dir_all(folder).map_err(failed)?;
     let file = File::options().create(true).append(true).read(true).open(folder.join(LOCK_FILE));
     let file = file.map_err(failed)?;
-    match FileExt::try_lock(&file) {
+    match file.try_lock() {
         Ok(()) => Ok(file),
         Err(TryLockError::WouldBlock) => Err(DiskError::InUse { path: folder.to_owned() }),
         Err(TryLockError::Error(source)) => Err(failed(source)),

@@ -154,7 +154,7 @@ pub(super) fn new_file(owner: Owner, contents: &Contents, spare_blocks: usize) -
 /// The owner of a file, and its contents after the last complete save.
 pub(super) fn read(file: &[u8]) -> Result<(Owner, Contents), Flaw> {
     let owner = read_header(file)?;
-    let blocks = file.chunks_exact(BLOCK_BYTES).enumerate().skip(1);
+    let blocks = file.as_chunks::<BLOCK_BYTES>().0.iter().enumerate().skip(1);
     let blocks: Vec<_> = blocks.map(|(place, it)| open(it, place)).collect::<Result<_, _>>()?;
 
     let mut contents = Contents::default();

@@ -45,7 +45,7 @@ impl Power {
     /// Passes a crash point, and returns whether the power is still on. After a `false`, no step
     /// affects a disk or another party.
     fn lasts(&self) -> bool {
-        self.0.fetch_update(SeqCst, SeqCst, |left| left.checked_sub(1)).is_ok()
+        self.0.try_update(SeqCst, SeqCst, |left| left.checked_sub(1)).is_ok()
     }
 }
 

@@ -7,7 +7,7 @@
 
 use std::time::Duration;
 
-use smallvec::smallvec;
+use smallvec::SmallVec;
 
 use super::current;
 pub use super::receivers::Receivers;
@@ -182,8 +182,8 @@ impl State {
 
     /// Returns a cycle of waits through `from`, if there is one.
     fn find_cycle(&self, from: u32) -> Option<Tasks> {
-        let mut path = smallvec![from];
-        let mut seen = smallvec![from];
+        let mut path = SmallVec::from([from]);
+        let mut seen = SmallVec::from([from]);
         self.closes(from, &mut path, &mut seen).then_some(path)
     }
 
@@ -216,8 +216,8 @@ impl State {
     /// The tasks that must all act before a task with these needs can go on.
     pub(super) fn needed_tasks(&self, needs: Needs) -> Tasks {
         match needs {
-            Needs::Anybody => smallvec![],
-            Needs::Task(task) => smallvec![task],
+            Needs::Anybody => SmallVec::new(),
+            Needs::Task(task) => SmallVec::from([task]),
             Needs::Receiver(receivers) => {
                 // SAFETY: the waiting task borrows `receivers` for the whole wait. Both belong to
                 // this run, and only this OS thread runs it.
@@ -226,7 +226,7 @@ impl State {
                     .into_iter()
                     .collect()
             }
-            Needs::Lock(..) if self.unlocker == Unlocker::Anybody => smallvec![],
+            Needs::Lock(..) if self.unlocker == Unlocker::Anybody => SmallVec::new(),
             // SAFETY: as above.
             Needs::Lock(lock, operation) => unsafe { (*lock).blockers(self, operation) },
         }

@@ -2,7 +2,7 @@
 //! readers.
 
 use scopeguard::{ScopeGuard, guard};
-use smallvec::smallvec;
+use smallvec::SmallVec;
 
 pub use super::lock_cell::LockCell;
 use super::lock_cell::LockState;
@@ -77,7 +77,7 @@ impl LockCell {
         // SAFETY: the caller keeps the promise above.
         let lock = unsafe { self.state() };
         match operation {
-            _ if lock.holder != NOBODY => smallvec![lock.holder],
+            _ if lock.holder != NOBODY => SmallVec::from([lock.holder]),
             Operation::Read => lock.waiting.tasks(s).collect(),
             _ => lock.readers.as_slice().into(),
         }

@@ -4,7 +4,7 @@ use smallvec::SmallVec;
 
 /// A short list of task indexes. The engine builds one at nearly every wait, so it avoids
 /// allocation.
-pub(crate) type Tasks = SmallVec<[u32; 8]>;
+pub(crate) type Tasks = SmallVec<u32, 8>;
 
 /// No task.
 pub(crate) const NOBODY: u32 = u32::MAX;

@@ -43,14 +43,17 @@ both_clocks! {
         assert_eq!(sum.load(ORDER), 30, "each thread retried until it succeeded");
     }
 
-    fn fetch_update_loses_nothing() {
+    fn try_update_loses_nothing() {
         let sum = Arc::new(AtomicI32::new(0));
         let theirs = sum.clone();
         thirty_times(move || {
-            theirs.fetch_update(ORDER, ORDER, |seen| Some(seen - 1)).expect("it always updates");
+            theirs.try_update(ORDER, ORDER, |seen| Some(seen - 1)).expect("it always updates");
         });
         assert_eq!(sum.load(ORDER), -30, "one operation");
-        assert_eq!(sum.fetch_update(ORDER, ORDER, |_| None), Err(-30), "an error has the old value");
+        assert_eq!(sum.try_update(ORDER, ORDER, |_| None), Err(-30), "an error has the old value");
+        assert_eq!(sum.fetch_update(ORDER, ORDER, |seen| Some(seen + 1)), Ok(-30));
+        assert_eq!(sum.update(ORDER, ORDER, |seen| seen + 1), -29);
+        assert_eq!(sum.load(ORDER), -28);
     }
 
     fn a_spin_lock_made_of_it_excludes() {

@@ -52,7 +52,7 @@ fn is_of_lab(path: &Path) -> bool {
 }
 
 /// Follows links, because an instructor may keep the syllabus elsewhere.
-fn files_in(root: &Path) -> walkdir::Result<Vec<PathBuf>> {
+fn files_in(root: &Path) -> Result<Vec<PathBuf>, walkdir::Error> {
     let is_left_out =
         |path: &Path| is_litter(path) || path.ends_with("target") || path.ends_with(".git");
     let walk = WalkDir::new(root).follow_links(true).into_iter();

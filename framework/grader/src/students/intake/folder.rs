@@ -1,10 +1,10 @@
 //! A submission that is a folder.
 
-use std::fs::{self, FileType};
+use std::fs;
 use std::io::{self, Read};
 use std::path::{Path, PathBuf};
 
-use walkdir::WalkDir;
+use walkdir::{FileType, WalkDir};
 
 use super::contents::{Contents, Kind};
 use super::format::without_ending;

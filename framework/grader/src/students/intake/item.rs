@@ -127,7 +127,7 @@ impl Item {
                 let (_, number) = files.first().ok_or(Refusal::Empty)?;
                 work(&mut archive.borrow_mut().by_index(*number)?)
             }
-            None => match folder::kind(fs::symlink_metadata(&self.path)?.file_type()) {
+            None => match folder::kind(walkdir::symlink_metadata(&self.path)?.file_type()) {
                 Kind::File => work(&mut File::open(self.read_path())?),
                 Kind::Link => Err(Refusal::LinkedUpload(self.name.clone())),
                 _ => Err(Refusal::Special(self.name.clone())),

@@ -45,7 +45,7 @@ pub(crate) fn take(path: &Path) -> Result<Sources, Refusal> {
 fn walk(path: &Path, contents: &mut Contents) -> Result<(), Refusal> {
     // The student reads the refusal, so it has only the file name, and not the instructor's path.
     let name = || path.file_name().unwrap_or_default().to_string_lossy().into_owned();
-    match folder::kind(std::fs::symlink_metadata(path)?.file_type()) {
+    match folder::kind(walkdir::symlink_metadata(path)?.file_type()) {
         Kind::Folder => folder::walk(path, "", contents),
         Kind::File => archive::walk(&File::open(path)?, contents),
         Kind::Link => Err(Refusal::LinkedUpload(name())),

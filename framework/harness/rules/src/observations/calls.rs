@@ -47,7 +47,7 @@ pub(super) enum Content {
         leader_commit: u64,
         extra_number: Option<u64>,
         /// The terms of the entries; `None` if they cannot be read.
-        entries: Option<SmallVec<[u64; 4]>>,
+        entries: Option<SmallVec<u64, 4>>,
     },
     Snapshot {
         last: EntryId,

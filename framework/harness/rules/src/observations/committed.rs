@@ -87,7 +87,7 @@ impl CommittedLog {
             return Ok(());
         }
         log.acknowledged.insert(server, index);
-        let mut held: SmallVec<[u64; 8]> = log.acknowledged.values().copied().collect();
+        let mut held: SmallVec<u64, 8> = log.acknowledged.values().copied().collect();
         held.sort_unstable();
         let held_by = |count: usize| held.iter().rev().nth(count - 1).copied().unwrap_or_default();
         let majority = Quorum::new(self.servers).size();

@@ -10,7 +10,7 @@ use smallvec::SmallVec;
 #[derive(Default)]
 pub(crate) struct Entries {
     /// The entries of different terms at each index from 1. Usually there is only one.
-    by_index: Vec<SmallVec<[SentEntry; 1]>>,
+    by_index: Vec<SmallVec<SentEntry, 1>>,
     /// The highest known entry of each leader's log, by its term.
     tips: BTreeMap<u64, EntryId>,
     /// A cache for `ancestor`: the terms of the log that ends with [`Self::path_end`], from that
@@ -144,7 +144,7 @@ impl Entries {
 
     /// The last index for which `server` has sent or received this command.
     pub(crate) fn index_of(&self, bytes: &[u8], server: usize) -> Option<u64> {
-        let has_it = |entries: &SmallVec<[SentEntry; 1]>| {
+        let has_it = |entries: &SmallVec<SentEntry, 1>| {
             entries.iter().any(|entry| entry.plain() == Some(bytes) && entry.is_held_by(server))
         };
         Some(self.by_index.iter().rposition(has_it)? as u64 + 1)

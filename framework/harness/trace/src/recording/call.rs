@@ -31,7 +31,7 @@ pub struct Call {
     pub entry: EntryId,
     /// The terms of its entries, as pairs of a term and a count. This saves memory, because a
     /// leader may repeat its whole log in each request.
-    pub terms: SmallVec<[(u64, usize); 1]>,
+    pub terms: SmallVec<(u64, usize), 1>,
     /// The contents of the request.
     pub request: Body,
     /// The time at which the request left.

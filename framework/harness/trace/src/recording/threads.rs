@@ -62,7 +62,7 @@ pub struct Thread {
     /// For a thread of `make`: its last lock in the crate that spawned it.
     own_lock: Option<Place>,
     /// The first lines at which it took a lock, waited or woke another thread.
-    pub places: SmallVec<[Place; PLACES_MAX]>,
+    pub places: SmallVec<Place, PLACES_MAX>,
     /// The time of its first lock.
     pub first_lock: Option<Duration>,
     /// Its last lock, unless it has waited or sent on a channel since.

@@ -43,7 +43,7 @@ pub struct Trace {
     /// All calls, in the order in which they were sent. A request that arrives twice is two calls.
     pub calls: Vec<Call>,
     /// Maps the network's number for a call to its indexes in `calls`.
-    pub(crate) numbers: BTreeMap<u64, SmallVec<[usize; 1]>>,
+    pub(crate) numbers: BTreeMap<u64, SmallVec<usize, 1>>,
     /// The actions of all servers, in order.
     pub actions: Vec<ServerAction>,
     /// Each entry that a leader has sent, by its group, index and term.

@@ -330,7 +330,7 @@ impl Trace {
 
     /// Records the entries of a request, and returns their terms in the form that a [`Call`]
     /// stores.
-    fn appends(&mut self, by: Party, args: &AppendArgs<'_>) -> SmallVec<[(u64, usize); 1]> {
+    fn appends(&mut self, by: Party, args: &AppendArgs<'_>) -> SmallVec<(u64, usize), 1> {
         let event = self.this_event();
         for (index, entry) in (args.prev.index + 1..).zip(&args.entries) {
             let (Some(group), Some(entry)) = (by.group(), entry) else { continue };

@@ -93,7 +93,7 @@ impl Mailbox {
         self.leave_addresses(struck_at);
         // If the watchdog has given up its question meanwhile, it would never let the thread go on.
         let answer = |now| (now == ASKED || state == OVERFLOWED).then_some(state);
-        if self.state.fetch_update(Ordering::AcqRel, Ordering::Acquire, answer).is_err() {
+        if self.state.try_update(Ordering::AcqRel, Ordering::Acquire, answer).is_err() {
             return true;
         }
         // SAFETY: the watchdog never ends.
