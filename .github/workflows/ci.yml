@@ -42,21 +42,10 @@ jobs:
     runs-on: ${{ matrix.runner }}
     steps:
       - uses: actions/checkout@v5
+      - run: rustup update stable
       - uses: Swatinem/rust-cache@v2
       - run: cargo test --workspace
       - if: runner.os == 'Linux'
         run: |
           sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0
           cargo test -p grader --test it
-
-  # The oldest compiler that the manifests promise.
-  oldest-compiler:
-    runs-on: ubuntu-latest
-    steps:
-      - uses: actions/checkout@v5
-      - run: |
-          version=$(sed -n 's/^rust-version = "\(.*\)"/\1/p' Cargo.toml)
-          rustup toolchain install "$version" --profile minimal
-          rustup default "$version"
-      - uses: Swatinem/rust-cache@v2
-      - run: cargo check --workspace

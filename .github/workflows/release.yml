@@ -20,6 +20,7 @@ jobs:
         with:
           go-version: stable
           cache: false
+      - run: rustup update stable
       - run: cargo xtask archive
       - name: Test the archive with only Go on the PATH
         run: |

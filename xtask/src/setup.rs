@@ -23,7 +23,7 @@ pub(crate) enum Toolset {
     Bench,
     /// For `reports` and `release generated`: cargo-mutants
     Mutants,
-    /// For `release platforms`: other compilers, qemu and Wine. Needs Debian 12 and micromamba
+    /// For `release platforms`: other targets, qemu and Wine. Needs Debian 12 and rustup
     Platforms,
     /// For `release nightly`: the nightly toolchain
     Nightly,
@@ -41,8 +41,8 @@ pub(crate) enum Tool {
     Python(&'static str, &'static str),
     /// A program from conda-forge.
     Conda(&'static str),
-    /// A version of Rust from conda-forge, with the standard libraries of these targets.
-    Rust(&'static str, &'static [&'static str]),
+    /// Rust's standard library for another platform.
+    Target(&'static str),
     /// A release of Go from conda-forge. It stays off the PATH, so that no other check can need it.
     Go(&'static str),
     NodeModules,
@@ -62,14 +62,12 @@ pub(crate) const PERF: Tool = Tool::Program("perf", "linux-perf");
 pub(crate) const TIME: Tool = Tool::Program("time", "time");
 pub(crate) const CURL: Tool = Tool::Program("curl", "curl");
 pub(crate) const WRK: Tool = Tool::Program("wrk", "wrk");
-pub(crate) const CROSS_RUST: Tool =
-    Tool::Rust("1.96.0", &["aarch64-apple-darwin", "x86_64-pc-windows-msvc"]);
-pub(crate) const OLDEST_RUST: Tool = Tool::Rust(env!("CARGO_PKG_RUST_VERSION"), &[]);
+pub(crate) const MSVC: Tool = Tool::Target("x86_64-pc-windows-msvc");
 
 const LINTERS: &[Tool] = &[
     Tool::Program("shellcheck", "shellcheck"),
-    Tool::Python("ruff", "0.6.9"),
-    Tool::Python("mypy", "1.11.2"),
+    Tool::Python("ruff", "0.17.8"),
+    Tool::Python("mypy", "2.5.0"),
     Tool::NodeModules,
 ];
 const FOR_TESTS: &[Tool] = &[
@@ -85,16 +83,17 @@ const FOR_TESTS: &[Tool] = &[
 ];
 const FOR_BOOK: &[Tool] = &[Tool::Conda("mdbook"), Tool::Conda("lychee")];
 const FOR_BENCHMARKS: &[Tool] = &[PERF, TIME, CURL, WRK, Tool::Conda("etcd")];
-const FOR_PLATFORMS: &[Tool] = &[
-    // Debian's own compiler has the standard library for AArch64, and its source for Windows.
-    Tool::Packages("cargo-web rustc-web rust-web-src libstd-rust-web-dev:arm64"),
+pub(crate) const FOR_AARCH64: &[Tool] = &[
+    Tool::Target("aarch64-unknown-linux-gnu"),
     // Programs need the libc of the arm64 packages. With the cross compiler's, every thread hangs.
     Tool::Packages("libc6:arm64 libgcc-s1:arm64 gcc-aarch64-linux-gnu libc6-dev-arm64-cross"),
-    Tool::Packages("qemu-user-static gcc-mingw-w64-x86-64 wine wine64"),
+    Tool::Packages("qemu-user-static"),
     Tool::Binfmt,
-    CROSS_RUST,
-    OLDEST_RUST,
 ];
+pub(crate) const FOR_WINDOWS: &[Tool] =
+    &[Tool::Target("x86_64-pc-windows-gnu"), Tool::Packages("gcc-mingw-w64-x86-64 wine wine64")];
+pub(crate) const FOR_MACOS: &[Tool] =
+    &[Tool::Target("aarch64-apple-darwin"), Tool::Program("llvm-nm", "llvm")];
 
 /// The pinned version of cargo-mutants. Another version would generate different mutants, for which
 /// `selftest/reports/labels.toml` has no labels.
@@ -112,7 +111,7 @@ impl Toolset {
             Self::Book => FOR_BOOK.to_vec(),
             Self::Bench => FOR_BENCHMARKS.to_vec(),
             Self::Mutants => vec![Tool::CargoMutants],
-            Self::Platforms => FOR_PLATFORMS.to_vec(),
+            Self::Platforms => [FOR_AARCH64, FOR_WINDOWS, FOR_MACOS, &[MSVC]].concat(),
             Self::Nightly => vec![Tool::Nightly],
             Self::Release => [Self::Ci, Self::Bench, Self::Mutants, Self::Platforms, Self::Nightly]
                 .map(Self::tools)
@@ -158,7 +157,7 @@ impl Tool {
         match *self {
             Tool::Program(name, _) | Tool::Packages(name) | Tool::Conda(name) => name.to_owned(),
             Tool::Python(name, version) => format!("{name}-{version}"),
-            Tool::Rust(version, _) => format!("rust-{version}"),
+            Tool::Target(target) => format!("the target {target}"),
             Tool::Go(version) => format!("go-{version}"),
             Tool::NodeModules => "xtask/js/node_modules".to_owned(),
             Tool::CargoMutants => format!("cargo-mutants {CARGO_MUTANTS}"),
@@ -179,7 +178,10 @@ impl Tool {
             Tool::CargoMutants => has_version(cmd!(sh, "cargo mutants"), CARGO_MUTANTS),
             Tool::Packages(names) => succeeds(cmd!(sh, "dpkg -s").args(names.split(' '))),
             Tool::Python(name, version) => has_version(sh.cmd(name), version),
-            Tool::Rust(..) => self.prefix().join("bin/rustc").exists(),
+            Tool::Target(target) => {
+                let folder = cmd!(sh, "rustc --print target-libdir --target {target}").read();
+                folder.is_ok_and(|it| sh.path_exists(it))
+            }
             Tool::Go(_) => self.prefix().join("bin/go").exists(),
             Tool::NodeModules => succeeds(cmd!(sh, "cmp {NPM_LOCK} {NPM_STAMP}")),
             Tool::Nightly => succeeds(cmd!(sh, "rustup run nightly rustc --version")),
@@ -203,15 +205,11 @@ impl Tool {
                 link(name)?;
             }
             Tool::Conda(name) => {
-                self.create_environment(sh, &[name.to_owned()])?;
+                self.create_environment(sh, name)?;
                 link(name)?;
             }
-            Tool::Rust(version, targets) => {
-                let mut packages = vec![format!("rust={version}")];
-                packages.extend(targets.iter().map(|it| format!("rust-std-{it}={version}")));
-                self.create_environment(sh, &packages)?;
-            }
-            Tool::Go(version) => self.create_environment(sh, &[format!("go-nocgo={version}")])?,
+            Tool::Target(target) => cmd!(sh, "rustup target add {target}").run()?,
+            Tool::Go(version) => self.create_environment(sh, &format!("go-nocgo={version}"))?,
             Tool::NodeModules => {
                 cmd!(sh, "npm ci --no-audit --no-fund --prefix xtask/js").run()?;
                 sh.copy_file(NPM_LOCK, NPM_STAMP)?;
@@ -238,11 +236,11 @@ impl Tool {
         Ok(())
     }
 
-    fn create_environment(&self, sh: &Shell, packages: &[String]) -> Result<()> {
+    fn create_environment(&self, sh: &Shell, package: &str) -> Result<()> {
         ensure!(is_on_path(sh, "micromamba"), "install micromamba first; {} needs it", self.name());
         let prefix = self.prefix();
         sh.remove_path(&prefix)?;
-        Ok(cmd!(sh, "micromamba create -y -q -p {prefix} -c conda-forge {packages...}").run()?)
+        Ok(cmd!(sh, "micromamba create -y -q -p {prefix} -c conda-forge {package}").run()?)
     }
 }
 

@@ -5,8 +5,8 @@ inputs:
     description: Jobs with the same key share their built dependencies.
     required: true
   toolchain:
-    description: The version of Rust. The lints are errors, and each new compiler has new ones.
-    default: 1.95.0
+    description: The version of Rust. The default is the oldest that the manifests allow. Each new compiler has new lints, which are errors.
+    default: 1.100.1
 runs:
   using: composite
   steps:
@@ -15,6 +15,9 @@ runs:
       shell: bash
     - run: rustup toolchain install ${{ inputs.toolchain }} --profile default && rustup default ${{ inputs.toolchain }}
       shell: bash
+    - uses: actions/setup-node@v6
+      with:
+        node-version-file: xtask/js/package.json
     - uses: mamba-org/setup-micromamba@v3
       with:
         init-shell: none

@@ -44,7 +44,6 @@ pub(super) const STEPS: &[Step] = &[
     check("platforms::msvc", "type check for Windows", platforms::msvc),
     check("platforms::aarch64", "the same event hashes under qemu", platforms::aarch64),
     check("platforms::windows", "the same event hashes under Wine", platforms::windows),
-    check("platforms::oldest", "the oldest supported Rust", platforms::oldest),
     check("nightly", "the bans work with the nightly toolchain", nightly::check),
     check("grader::corpus", "all hostile submissions", |sh| {
         Ok(cmd!(sh, "cargo run -p grader --example corpus").run()?)
