@@ -58,7 +58,8 @@ fn a_self_check_uses_the_framework_of_cargo_test_without_its_assertions() {
 
     lab.submit("ann", "pub fn make() -> bool { cfg!(debug_assertions) }\n");
     let output = lab.grade(&[]);
-    assert_eq!((output.code, points(&lab, "ann")), (0, Some(10.0)), "{}", output.err);
+    assert_eq!(output.code, 0, "{}", output.err);
+    assert_eq!(points(&lab, "ann"), Some(10.0));
     let output = lab.grade_to("optimised", &["--profile", "release"]);
     assert!(output.err.contains("the framework, once"), "{}", output.err);
 }
