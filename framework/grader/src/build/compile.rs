@@ -215,8 +215,7 @@ impl Diagnosis {
         let full = if rendered.is_empty() { output.join("\n") } else { rendered };
         let mut full = clean(&full);
         if full.len() > FULL_BYTES_MAX {
-            let end = (0..FULL_BYTES_MAX).rev().find(|at| full.is_char_boundary(*at)).unwrap_or(0);
-            full.truncate(end);
+            full.truncate(full.floor_char_boundary(FULL_BYTES_MAX));
             full.push_str("\n(cut here; the rest is similar)\n");
         }
         let crates = built.errors.iter().map(|error| error.package.clone()).collect();

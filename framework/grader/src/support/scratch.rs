@@ -11,7 +11,6 @@ use std::io;
 use std::path::Path;
 use std::time::Duration;
 
-use rustix::fs::{FlockOperation, flock};
 use tempfile::{Builder, TempDir};
 
 /// The names of all temporary folders begin with this.
@@ -39,7 +38,7 @@ impl Scratch {
             let folder = Builder::new().prefix(&prefix).tempdir_in(parent)?;
             let lock = File::create(folder.path().join(LOCK));
             // Some systems have no locks. Then abandoned folders stay.
-            let _ = lock.as_ref().map(|lock| flock(lock, FlockOperation::LockExclusive));
+            let _ = lock.as_ref().map(File::lock);
             // Before we held the lock, another command may have removed the folder as abandoned.
             if folder.path().exists() {
                 return Ok(Scratch { folder, _lock: lock? });
@@ -79,7 +78,7 @@ fn remove_abandoned(parent: &Path, own_prefix: &str) -> io::Result<()> {
         // The file is missing if a command was killed while it made or removed the folder.
         let path = entry.path().join(LOCK);
         let lock = File::create_new(&path).or_else(|_| File::open(&path));
-        let is_free = |lock| flock(lock, FlockOperation::NonBlockingLockExclusive).is_ok();
+        let is_free = |lock: &File| lock.try_lock().is_ok();
         if lock.as_ref().is_ok_and(is_free) {
             let _ = fs::remove_dir_all(entry.path()); // another command may be doing it too
         }

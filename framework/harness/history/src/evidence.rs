@@ -207,10 +207,7 @@ fn quoted(value: &str, around: usize) -> String {
     if value.chars().count() <= VALUE_CHARS_MAX {
         return format!("{value:?}");
     }
-    let mut from = around.saturating_sub(VALUE_CHARS_MAX / 3).min(value.len());
-    while !value.is_char_boundary(from) {
-        from -= 1;
-    }
+    let from = value.floor_char_boundary(around.saturating_sub(VALUE_CHARS_MAX / 3));
     let part: String = value[from..].chars().take(VALUE_CHARS_MAX).collect();
     let left = value.len() - from - part.len();
     let before = if from > 0 { format!("({from} bytes) ..") } else { String::new() };

@@ -438,6 +438,5 @@ impl Failure {
 
 /// Removes the end of a text that has more than `bytes_max` bytes.
 pub(crate) fn cut(text: &mut String, bytes_max: usize) {
-    let end = (0..=bytes_max.min(text.len())).rev().find(|at| text.is_char_boundary(*at));
-    text.truncate(end.unwrap_or(0));
+    text.truncate(text.floor_char_boundary(bytes_max));
 }

@@ -294,7 +294,8 @@ fn assignments<'a>(term: &'a Term, roster: &'a Roster) -> Result<Vec<Assignment<
             None => assignments.push(Assignment { target, deadlines: vec![deadline] }),
         }
     }
-    assignments.retain(|it| it.deadlines.windows(2).all(|pair| pair[0].tests == pair[1].tests));
+    assignments
+        .retain(|it| it.deadlines.array_windows().all(|[one, next]| one.tests == next.tests));
     Ok(assignments)
 }
 

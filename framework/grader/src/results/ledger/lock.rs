@@ -1,14 +1,11 @@
 //! Lets one command at a time use a folder of results. The system releases the lock of a process that
 //! is killed.
 
-use std::fs::{self, File};
+use std::fs::{self, File, TryLockError};
 use std::io;
 use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
-
-use rustix::fs::{FlockOperation, flock};
-use rustix::io::Errno;
 
 use super::journal;
 use crate::error::GradeError;
@@ -70,20 +67,20 @@ impl Lock {
                 Err(error) if is_written && error.kind() == io::ErrorKind::NotFound => continue,
                 other => other?,
             };
-            match flock(&file, FlockOperation::NonBlockingLockExclusive) {
+            match file.try_lock() {
                 // The previous holder has unlinked the file that was just locked. Other commands
                 // would lock a new file, so try again.
                 Ok(())
                     if fs::metadata(&path).ok().map(|it| it.ino())
                         != Some(file.metadata()?.ino()) => {}
                 Ok(()) => return Ok(Lock { path, _file: file }),
-                Err(Errno::WOULDBLOCK) => {
+                Err(TryLockError::WouldBlock) => {
                     if !std::mem::replace(&mut has_waited, true) {
                         remark!("wait    for another command that uses `{}`", folder.display());
                     }
                     std::thread::sleep(Duration::from_millis(50));
                 }
-                Err(error) => {
+                Err(TryLockError::Error(error)) => {
                     let folder = folder.display();
                     remark!(
                         "warning `{folder}` cannot be locked: {error}; run one command at a time"
