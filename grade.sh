@@ -55,7 +55,19 @@ export LAB_WORKSPACE="$root"
 build() {
     program=$(cd "$root" && cargo build $quiet -p "$1" --message-format json-render-diagnostics |
         sed -n -E 's/.*"executable":"(([^"\\]|\\.)*)".*/\1/p' | sed 's/\\\(.\)/\1/g')
-    [ -x "$program" ]
+    [ -x "$program" ] || { refuse_old_rust; false; }
+}
+
+refuse_old_rust() {
+    needed=$(sed -n 's/^rust-version = "1\.\([0-9]*\).*/\1/p' "$root/Cargo.toml")
+    found=$(cd "$root" && rustc --version | sed -n 's/^rustc 1\.\([0-9]*\).*/\1/p')
+    [ "${found:-0}" -gt 0 ] && [ "$found" -lt "${needed:-0}" ] || return
+    cat >&2 <<END
+error[toolchain]: the lab needs Rust 1.$needed or later, and this is 1.$found
+run     rustup update
+means   nothing was run, and this says nothing about your code; exit code 120
+END
+    exit 120
 }
 
 # The user's settings may name another target than this machine. $2 names the package $1 for the user.

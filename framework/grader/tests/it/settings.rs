@@ -82,6 +82,29 @@ fn grade_sh_ignores_the_settings_in_the_folder_of_its_caller() {
 }
 
 #[test]
+fn grade_sh_blames_an_old_compiler_and_not_the_code() {
+    let folder = with_grade_sh("lab");
+    let lab = folder.path().join("lab");
+    fs::write(lab.join("src/main.rs"), "no Rust").expect("a file");
+    let manifest = fs::read_to_string(lab.join("Cargo.toml")).expect("a file");
+    let error_with = |version: &str, args: &[&str]| {
+        let manifest = format!("{manifest}rust-version = \"{version}\"\n");
+        fs::write(lab.join("Cargo.toml"), manifest).expect("a file");
+        let mut shell = Command::new("sh");
+        shell.arg("grade.sh").args(args).current_dir(&lab).env_remove("CARGO_TARGET_DIR");
+        let output = run(shell);
+        assert_eq!(output.code, 120, "{}", output.err);
+        output.err
+    };
+    for args in [&["2A"], &["cluster"]] {
+        let error = error_with("1.9999", args);
+        assert!(error.contains("needs Rust 1.9999") && error.contains("rustup update"), "{error}");
+    }
+    let error = error_with(env!("CARGO_PKG_RUST_VERSION"), &["2A"]);
+    assert!(error.contains("error[grader]") && !error.contains("rustup update"), "{error}");
+}
+
+#[test]
 fn grade_sh_refuses_a_lab_below_the_settings_of_its_caller() {
     let folder = with_grade_sh("student/tools/lab");
     let student = folder.path().join("student");
