@@ -77,7 +77,9 @@ fn find_in(object: &object::File<'_>, found: &mut BTreeSet<Static>) {
             _ => continue,
         };
         let section_name = section.name().unwrap_or_default();
-        if section.size() == 0 || is_of_the_compiler(section_name) {
+        // Mach-O has bitcode in a segment of its own, which the linker drops.
+        let is_bitcode = section.segment_name() == Ok(Some("__LLVM"));
+        if section.size() == 0 || is_bitcode || is_of_the_compiler(section_name) {
             continue;
         }
         let in_section = |symbol: &object::Symbol<'_, '_>| {
