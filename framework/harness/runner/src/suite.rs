@@ -16,7 +16,14 @@ use crate::progress::Progress;
 use crate::summary::Summary;
 use crate::test::{Battery, Test};
 
-const NULL_DEVICE: &str = if cfg!(windows) { "NUL" } else { "/dev/null" };
+/// A file for text that nobody reads. `File::create` fails to truncate `NUL`, at least under Wine.
+fn unread_file() -> String {
+    if cfg!(windows) {
+        std::env::temp_dir().join("raftlab-libtest.log").display().to_string()
+    } else {
+        "/dev/null".to_owned()
+    }
+}
 
 /// Runs each selected test in a process of its own, and returns whether all passed.
 pub(crate) fn run_all(
@@ -60,7 +67,7 @@ pub(crate) fn run_all(
     let mut libtest = Arguments { filter: None, exact: true, skip, ..args.libtest.clone() };
     if shared.progress.is_some() {
         // Its own text would list each failed test three times.
-        libtest.logfile.get_or_insert_with(|| NULL_DEVICE.to_owned());
+        libtest.logfile.get_or_insert_with(unread_file);
     }
     let conclusion = libtest_mimic::run(&libtest, trials);
 
