@@ -85,8 +85,10 @@ impl Toolchain {
 
     fn base_variables(&self) -> Vec<(String, String)> {
         // Keep the user's values. With different ones, cargo would build the framework again.
+        // `CI` switches incremental builds off.
         if self.base == Base::WorkingTree {
-            return variables().filter(|(name, _)| name.ends_with("_INCREMENTAL")).collect();
+            let is_kept = |name: &str| name.ends_with("_INCREMENTAL") || name == "CI";
+            return variables().filter(|(name, _)| is_kept(name)).collect();
         }
         let mut fixed = vec![
             ("CARGO_BUILD_TARGET".to_owned(), self.host.clone()),
