@@ -104,6 +104,13 @@ pub(super) fn drop_unused_settings(copy: &Path) -> io::Result<()> {
             settings.retain(|spec, _| is_used(spec));
         }
     }
+    // It would also warn about each dependency that only the other members have.
+    if let Some(Value::Table(lints)) =
+        manifest.get_mut("workspace").and_then(|it| it.get_mut("lints"))
+    {
+        lints
+            .insert("cargo".into(), toml::toml! { unused_workspace_dependencies = "allow" }.into());
+    }
     fs::write(copy.join(MANIFEST), manifest.to_string())
 }
 
