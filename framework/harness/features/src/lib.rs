@@ -6,6 +6,7 @@
 
 // Cargo warns about a dependency that no code names.
 use {
-    log as _, memchr as _, mio as _, num_traits as _, once_cell as _, scopeguard as _,
-    serde_core as _, toml_datetime as _, toml_parser as _, toml_writer as _, winnow as _,
+    log as _, memchr as _, miniz_oxide as _, mio as _, num_traits as _, once_cell as _,
+    scopeguard as _, serde_core as _, smallvec as _, toml_datetime as _, toml_parser as _,
+    toml_writer as _, winnow as _,
 };
