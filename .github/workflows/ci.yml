@@ -22,8 +22,7 @@ jobs:
       - uses: ./.github/actions/prepare
         with:
           cache-key: ${{ matrix.job }}
-      # The cache turns incremental builds off. The students' crates need them, as they do for users.
-      - run: env -u CARGO_INCREMENTAL .ci/run ${{ matrix.job }}
+      - run: .ci/run ${{ matrix.job }}
       - if: matrix.job == 'manual'
         uses: actions/upload-artifact@v6
         with:

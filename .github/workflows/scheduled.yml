@@ -30,7 +30,7 @@ jobs:
         with:
           cache-key: newest-cargo
           toolchain: stable
-      - run: env -u CARGO_INCREMENTAL .ci/run solutions::cargo
+      - run: .ci/run solutions::cargo
 
   long:
     strategy:
@@ -59,4 +59,4 @@ jobs:
           cache-key: long
           toolchain: stable
       - run: cargo xtask setup ${{ matrix.tools }}
-      - run: env -u CARGO_INCREMENTAL cargo xtask release ${{ matrix.steps }}
+      - run: cargo xtask release ${{ matrix.steps }}
