@@ -35,6 +35,7 @@ pub use self::core::lab::{Lab, Net};
 pub use self::core::overload::cpu_time;
 pub use self::core::referee::Referee;
 pub use self::core::settings::{Criteria, OnMinor, Trial};
+pub use self::core::shard_notes::ShardNotes;
 pub use self::core::state_size::{Measure, StateSize};
 pub use self::core::steps::{Omission, Omissions};
 pub use self::core::world::World;

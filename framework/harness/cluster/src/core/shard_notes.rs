@@ -9,21 +9,25 @@ use std::time::Duration;
 use lab_history::{Action, Evidence, KvInput};
 use lab_report::evidence::{Arrival, Owners, PathStep, ShardPath, Shards, micros};
 use lab_rules::{Violation, shown};
-use labapi::{Config, GroupId, NO_GROUP, shard_of};
+use labapi::{GroupId, NO_GROUP};
 use labrt_host::now;
 use parking_lot::Mutex;
+
+use super::events::Event;
+use super::world::World;
 
 /// The most steps that a path shows. A longer path loses steps in its middle.
 const STEPS_MAX: usize = 16;
 
 /// The notes of one run. Clones share them.
-#[derive(Clone, Default)]
+#[derive(Clone)]
 pub struct ShardNotes(Arc<Mutex<Entries>>);
 
-#[derive(Default)]
 struct Entries {
+    shard_of: fn(&str) -> usize,
     configs: Vec<Owners>,
-    remarks: Vec<PathStep>,
+    /// Each with its shard, unless it concerns all.
+    remarks: Vec<(Option<usize>, PathStep)>,
     operations: Vec<Operation>,
     /// The index in `operations` of each client's operation that has not returned yet.
     open: BTreeMap<usize, usize>,
@@ -42,8 +46,22 @@ struct Operation {
 }
 
 impl ShardNotes {
+    /// Begins the notes of the run in `world`, whose keys are in the shards that `shard_of` returns.
+    pub fn attach(world: &World, shard_of: fn(&str) -> usize) -> Self {
+        let notes = Self(Arc::new(Mutex::new(Entries {
+            shard_of,
+            configs: Vec::new(),
+            remarks: Vec::new(),
+            operations: Vec::new(),
+            open: BTreeMap::new(),
+            last_crossing: Duration::ZERO,
+        })));
+        world.referee.with_findings(|findings| findings.shard_notes = Some(notes.clone()));
+        notes
+    }
+
     /// Records that a request of `client` has reached `group`.
-    pub(crate) fn add_request(&self, client: usize, group: GroupId) {
+    pub fn add_request(&self, client: usize, group: GroupId) {
         if let Some(operation) = self.0.lock().open_operation(client)
             && !operation.asked.contains(&group)
         {
@@ -52,7 +70,7 @@ impl ShardNotes {
     }
 
     /// Records that a reply of `group` has reached `client`.
-    pub(crate) fn add_reply(&self, client: usize, group: GroupId) {
+    pub fn add_reply(&self, client: usize, group: GroupId) {
         if let Some(operation) = self.0.lock().open_operation(client) {
             operation.answered_by = Some(group);
         }
@@ -67,18 +85,28 @@ impl ShardNotes {
         self.0.lock().last_crossing
     }
 
-    pub(crate) fn add_config(&self, config: &Config) {
-        let at = micros(now());
-        let number = config.number;
-        let owners = config.shards.to_vec();
-        self.0.lock().configs.push(Owners { at, number, owners });
+    /// Records that configuration `number`, with these `owners` of the shards, is the latest one.
+    pub fn add_config(&self, number: u64, owners: &[GroupId]) {
+        self.0.lock().configs.push(Owners { at: micros(now()), number, owners: owners.to_vec() });
     }
 
-    pub(crate) fn add_remark(&self, text: String) {
-        self.0.lock().remarks.push(PathStep { at: micros(now()), words: text });
+    /// Describes what the scenario does now, in the picture and in the path of every shard.
+    pub fn tell(&self, world: &World, text: String) {
+        world.referee.emit(|| Event::Step(text.clone()));
+        self.0.lock().remarks.push((None, PathStep { at: micros(now()), words: text }));
     }
 
-    pub(crate) fn begin_operation(&self, client: usize, input: &KvInput) {
+    /// Adds a step to the path of `shard`, unless it repeats the last such step.
+    pub fn add_step(&self, shard: usize, at: Duration, words: String) {
+        let remarks = &mut self.0.lock().remarks;
+        let last = remarks.iter().rfind(|(about, _)| *about == Some(shard));
+        if last.is_none_or(|(_, step)| step.words != words) {
+            remarks.push((Some(shard), PathStep { at: micros(at), words }));
+        }
+    }
+
+    /// Records that `client` calls an operation.
+    pub fn begin_operation(&self, client: usize, input: &KvInput) {
         let Entries { operations, open, .. } = &mut *self.0.lock();
         open.insert(client, operations.len());
         operations.push(Operation {
@@ -91,7 +119,8 @@ impl ShardNotes {
         });
     }
 
-    pub(crate) fn end_operation(&self, client: usize) {
+    /// Records that the operation of `client` returns.
+    pub fn end_operation(&self, client: usize) {
         let Entries { operations, open, .. } = &mut *self.0.lock();
         if let Some(place) = open.remove(&client) {
             operations[place].returned = Some(micros(now()));
@@ -117,7 +146,7 @@ impl Entries {
     }
 
     /// The operation that the failure is about: the read that is not linearizable, or else the
-    /// operation that has waited longest.
+    /// one that waits. If the violation names no client, that is the one that has waited longest.
     fn failed_operation(
         &self,
         violation: Option<&Violation>,
@@ -125,7 +154,9 @@ impl Entries {
     ) -> Option<&Operation> {
         let Some(evidence) = evidence else {
             violation?.limit?;
-            return self.operations.iter().find(|it| it.returned.is_none());
+            let client = violation?.waiting_client();
+            let mut open = self.operations.iter().filter(|it| it.returned.is_none());
+            return open.find(|it| client.is_none_or(|client| client == it.client));
         };
         let blocked = evidence.operations.get(evidence.blocked)?;
         let by_client = self.operations.iter().filter(|it| it.client == blocked.client);
@@ -138,7 +169,7 @@ impl Entries {
         let answer = |it: &Operation| {
             Some(Arrival {
                 at: it.returned?,
-                shard: shard_of(&it.input.key),
+                shard: (self.shard_of)(&it.input.key),
                 group: it.answered_by?,
             })
         };
@@ -154,8 +185,10 @@ impl Entries {
     fn path(&self, failed: &Operation, value: Option<&str>) -> ShardPath {
         let key = failed.input.key.clone();
         let until = failed.returned.unwrap_or(u64::MAX);
-        let mut steps = self.moves(shard_of(&key));
-        steps.extend(self.remarks.iter().cloned());
+        let shard = (self.shard_of)(&key);
+        let mut steps = self.moves(shard);
+        let remarks = self.remarks.iter().filter(|(about, _)| about.is_none_or(|it| it == shard));
+        steps.extend(remarks.map(|(_, step)| step.clone()));
 
         let is_earlier =
             |it: &&Operation| it.input.key == key && it.returned.is_some_and(|at| at < until);
@@ -186,7 +219,7 @@ impl Entries {
         steps.sort_by_key(|step| step.at);
 
         let first = steps.iter().position(|step| Some(step) == named.as_ref());
-        ShardPath { shard: shard_of(&key), key, steps: shortened(steps, first) }
+        ShardPath { shard, key, steps: shortened(steps, first) }
     }
 
     /// A step for each new owner of `shard`.

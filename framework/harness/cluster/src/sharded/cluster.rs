@@ -12,7 +12,6 @@ use super::handles::Wiring;
 use super::roster::{A, Roster};
 use super::tap;
 use crate::capability::Capability;
-use crate::core::events::Event;
 use crate::core::group::{Group, GroupKind};
 use crate::core::lab::{Lab, Net};
 use crate::core::shard_notes::ShardNotes;
@@ -204,9 +203,7 @@ impl ShardedCluster {
     /// Describes what the scenario does now. A failure report shows the text in the history of its
     /// shard.
     pub fn tell(&self, text: impl Into<String>) {
-        let text = text.into();
-        self.referee().emit(|| Event::Step(text.clone()));
-        self.shard_notes.add_remark(text);
+        self.shard_notes.tell(self, text.into());
     }
 
     /// Crashes all servers of a group.

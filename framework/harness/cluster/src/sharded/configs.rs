@@ -73,7 +73,7 @@ impl ShardedCluster {
     /// submission's own controller.
     pub fn note_config(&self, config: &Config) {
         self.referee().emit(|| Event::Configuration(config.clone()));
-        self.shard_notes.add_config(config);
+        self.shard_notes.add_config(config.number, &config.shards);
     }
 
     /// Blocks the queries of these servers to the controller, until [`mend`](Self::mend).

@@ -8,8 +8,7 @@ use crate::core::world::World;
 
 /// Creates the shard notes of a run, and taps the network to fill them.
 pub(super) fn attach(world: &World, roster: Roster) -> ShardNotes {
-    let shard_notes = ShardNotes::default();
-    world.referee.with_findings(|findings| findings.shard_notes = Some(shard_notes.clone()));
+    let shard_notes = ShardNotes::attach(world, labapi::shard_of);
     let tapped = shard_notes.clone();
     world.network().tap(move |event| see(&tapped, event, &roster));
     shard_notes
