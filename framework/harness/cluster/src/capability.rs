@@ -24,11 +24,13 @@ pub enum Capability {
     NoGroups,
     /// Its group IDs and configuration numbers have all 64 bits.
     LargeNumbers,
+    /// Its controller is a client, and a new one finishes the change of one that has failed.
+    ControllerRecovery,
 }
 
 impl Capability {
     /// Every capability.
-    pub const ALL: [Self; 9] = [
+    pub const ALL: [Self; 10] = [
         Self::Persistence,
         Self::Snapshots,
         Self::VoteFields,
@@ -38,5 +40,6 @@ impl Capability {
         Self::ProgressInPartitions,
         Self::NoGroups,
         Self::LargeNumbers,
+        Self::ControllerRecovery,
     ];
 }

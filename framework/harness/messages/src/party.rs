@@ -16,6 +16,8 @@ use crate::numbering::Detector;
 pub enum Label {
     /// The submission's controller.
     Controller,
+    /// The key/value store in which controllers keep the configurations, if they are clients.
+    Store,
     /// The group of a sharded service with this ID.
     Shards(GroupId),
     /// Any other group.
@@ -26,6 +28,7 @@ impl fmt::Display for Label {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::Controller => write!(f, "the controller"),
+            Self::Store => write!(f, "the store"),
             Self::Shards(id) => write!(f, "group {id}"),
             Self::Place(place) => write!(f, "group {}", place.0),
         }

@@ -192,7 +192,8 @@ impl Lab {
 
     /// Makes the network reliable or unreliable. Messages take `latency` only under the virtual
     /// clock: under the real clock, the threads themselves take time.
-    pub(crate) fn set_network(&self, net: Net, latency: Delay) {
+    #[doc(hidden)]
+    pub fn set_network(&self, net: Net, latency: Delay) {
         self.network().set_reliable(net == Net::Reliable);
         if clock() == Some(Clock::Virtual) {
             self.network().set_latency(latency);

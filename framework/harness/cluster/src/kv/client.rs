@@ -59,7 +59,8 @@ impl Clerk {
 
 impl World {
     /// Registers a new client, and returns its number and its machine.
-    pub(crate) fn add_client(&self) -> (usize, Machine) {
+    #[doc(hidden)]
+    pub fn add_client(&self) -> (usize, Machine) {
         let number = self.client_count.fetch_add(1, Ordering::Relaxed);
         self.referee.with_findings(|findings| findings.setup.has_clients = true);
         if number == 0 {

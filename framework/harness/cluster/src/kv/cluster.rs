@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use lab_messages::Label;
 use lab_rules::SnapshotSource;
 use labapi::{KvServer, Persister, State};
 use labrpc::ClientEnd;
@@ -126,7 +127,19 @@ impl Lab {
 
     /// Like [`kv_cluster`](Self::kv_cluster), with the servers that `make_server` returns.
     #[doc(hidden)]
-    pub fn kv_cluster_from(&self, mut setup: KvSetup, make_server: Arc<MakeServer>) -> KvCluster {
+    pub fn kv_cluster_from(&self, setup: KvSetup, make_server: Arc<MakeServer>) -> KvCluster {
+        self.set_network(setup.net, Delay::uniform(LATENCY_MIN, LATENCY_MAX));
+        self.add_kv_group(None, setup, make_server)
+    }
+
+    /// Like [`kv_cluster_from`](Self::kv_cluster_from), for one of several groups. The network stays as it is.
+    #[doc(hidden)]
+    pub fn add_kv_group(
+        &self,
+        label: Option<Label>,
+        mut setup: KvSetup,
+        make_server: Arc<MakeServer>,
+    ) -> KvCluster {
         if !self.supports(Capability::Snapshots) {
             setup.snapshot_above = None;
         }
@@ -139,9 +152,8 @@ impl Lab {
         });
         let kv =
             Kv { submission, client_latency, make_server, snapshot_above: setup.snapshot_above };
-        self.set_network(setup.net, Delay::uniform(LATENCY_MIN, LATENCY_MAX));
         // The harness cannot see when the service makes a snapshot.
-        let cluster = self.add_group(kv, None, setup.servers, SnapshotSource::Submission);
+        let cluster = self.add_group(kv, label, setup.servers, SnapshotSource::Submission);
         cluster.all().for_each(|server| cluster.start_server(server));
         cluster.connect_all();
         cluster

@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use lab_messages::Label;
 use lab_rules::{SnapshotSource, v_versions};
 use labapi::{State, VersionedServer, VersionedStore};
 use labrpc::ClientEnd;
@@ -124,14 +125,25 @@ impl Lab {
     }
 
     pub(super) fn single_server(&self, fake: Option<FakeStore>, net: Net) -> SingleServer {
-        let code = self.submitted_kvsrv();
         self.set_network(net, Delay::uniform(LATENCY_MIN, LATENCY_MAX));
-        let kind = KvSrv { code, fake, clients: Clients::for_single_server(self) };
-        let server = self.add_group(kind, None, 1, SnapshotSource::Submission);
-        server.start_server(0);
-        server.connect_all();
+        let server = self.add_single_server(None, fake);
         server.make_extra_end(REPEATING_END, 0);
         server.shared.kind.clients.watch(&server);
+        server
+    }
+
+    /// Starts the submission's server of lab 1 as the store of a sharded service.
+    #[doc(hidden)]
+    pub fn add_store(&self) -> SingleServer {
+        self.add_single_server(Some(Label::Store), None)
+    }
+
+    fn add_single_server(&self, label: Option<Label>, fake: Option<FakeStore>) -> SingleServer {
+        let code = self.submitted_kvsrv();
+        let kind = KvSrv { code, fake, clients: Clients::for_single_server(self) };
+        let server = self.add_group(kind, label, 1, SnapshotSource::Submission);
+        server.start_server(0);
+        server.connect_all();
         server
     }
 }

@@ -1,6 +1,6 @@
 //! Runs the code of a client on its machine, and limits the time of each call.
 
-use lab_rules::{Breach, seconds};
+use lab_rules::{Breach, Violation, seconds};
 use labrt::channel::{Receiver, unbounded};
 use labrt::thread;
 use labrt::time::Duration;
@@ -133,19 +133,33 @@ impl<T: Send + 'static> Pending<T> {
 
     /// Like `end`, for any number of calls. Each may take `limit`, counted from now at the earliest.
     pub fn finish(self, limit: Duration, why: &str) -> T {
+        self.wait(limit, why).unwrap_or_else(|hangs| self.clients.world.fail_for_wait(*hangs))
+    }
+
+    /// Like `finish`, but returns the violation.
+    pub fn wait(&self, limit: Duration, why: &str) -> Result<T, Box<Violation>> {
         let began = now();
         let wait = || self.clients.waits.lock().get(&self.client).cloned();
         let deadline = |wait: &Wait| wait.since.max(began) + limit;
         loop {
             let left = wait().map_or(limit, |it| deadline(&it).saturating_sub(now()));
             if let Ok(result) = self.done.recv_timeout(left) {
-                return result;
+                return Ok(result);
             }
             if let Some(wait) = wait().filter(|it| deadline(it) <= now()) {
-                let expected = format!("{} to end in under {}: {why}", self.what, seconds(limit));
-                let hangs = wait.violation(self.client, expected).within(limit);
-                self.clients.world.fail_for_wait(hangs);
+                return Err(Box::new(self.violation(&wait, limit, why)));
             }
         }
+    }
+
+    /// The violation if the client's current call has already taken longer than `limit`.
+    pub fn lateness(&self, limit: Duration, why: &str) -> Option<Violation> {
+        let wait = self.clients.waits.lock().get(&self.client).cloned()?;
+        (wait.since + limit < now()).then(|| self.violation(&wait, limit, why))
+    }
+
+    fn violation(&self, wait: &Wait, limit: Duration, why: &str) -> Violation {
+        let expected = format!("{} to end in under {}: {why}", self.what, seconds(limit));
+        wait.violation(self.client, expected).within(limit)
     }
 }

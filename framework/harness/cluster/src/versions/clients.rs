@@ -1,10 +1,11 @@
 //! The shared state of a store's clients: the record of their operations, and a watch on their waits.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use lab_history::versions::Operation;
 use lab_rules::{Breach, Moment, Violation, seconds};
+use labrpc_host::Event;
 use labrt::thread;
 use labrt::time::Duration;
 use labrt_host::now;
@@ -27,6 +28,8 @@ pub struct Clients {
     pub(crate) log: Arc<Mutex<ClientLog>>,
     /// The current call of each client.
     pub(super) waits: Arc<Mutex<BTreeMap<usize, Wait>>>,
+    /// The clients whose calls have no limit at the moment.
+    unlimited: Arc<Mutex<BTreeSet<usize>>>,
     /// A replicated store may have executed a request although its reply says to try another server.
     /// So its clerk may doubt any put.
     pub(super) is_replicated: bool,
@@ -53,8 +56,32 @@ impl Clients {
         clients
     }
 
+    /// The future clients of a store with several groups. `is_of_store` tells their servers by name.
+    pub fn for_groups(
+        lab: &Lab,
+        is_of_store: impl Fn(&str) -> bool + Send + Sync + 'static,
+    ) -> Self {
+        let clients = Self::new(lab.world.clone(), true);
+        let log = clients.log.clone();
+        let directory = lab.directory.clone();
+        lab.network().tap(move |Event { stage, message, .. }| {
+            if let Some(client) = directory.party(message.caller()).client()
+                && is_of_store(message.called())
+            {
+                log.lock().see(client, *stage, message);
+            }
+        });
+        clients
+    }
+
     fn new(world: Arc<World>, is_replicated: bool) -> Self {
-        Self { world, log: Arc::default(), waits: Arc::default(), is_replicated }
+        Self {
+            world,
+            log: Arc::default(),
+            waits: Arc::default(),
+            unlimited: Arc::default(),
+            is_replicated,
+        }
     }
 
     /// Records the clients' messages to `group`, and ends the test when a call has waited for too long.
@@ -65,19 +92,34 @@ impl Clients {
                 log.lock().see(client, stage, envelope.message);
             }
         });
-        let clients = self.clone();
-        thread::spawn(move || clients.watch_waits());
+        let limit = if self.is_replicated { REPLICATED_LIMIT } else { LIMIT };
+        let referee = self.world.referee.clone();
+        self.limit_waits(limit, move |hangs| referee.fail(hangs));
     }
 
-    fn watch_waits(&self) {
-        let limit = if self.is_replicated { REPLICATED_LIMIT } else { LIMIT };
+    /// From now on, calls `fail` if a call has waited for longer than `limit`.
+    pub fn limit_waits(&self, limit: Duration, fail: impl FnOnce(Violation) + Send + 'static) {
+        let clients = self.clone();
+        thread::spawn(move || fail(clients.first_late_call(limit)));
+    }
+
+    /// Runs `work`, during which a call of `client` may take any time, unless [`Pending`](super::Pending) waits for it.
+    pub fn without_limit<T>(&self, client: usize, work: impl FnOnce() -> T) -> T {
+        self.unlimited.lock().insert(client);
+        let result = work();
+        self.unlimited.lock().remove(&client);
+        result
+    }
+
+    fn first_late_call(&self, limit: Duration) -> Violation {
         loop {
             thread::sleep(Duration::from_secs(1));
-            let waits = self.waits.lock().clone();
+            let mut waits = self.waits.lock().clone();
+            waits.retain(|client, _| !self.unlimited.lock().contains(client));
             let longest = waits.into_iter().min_by_key(|(_, wait)| wait.since);
             if let Some((client, wait)) = longest.filter(|(_, wait)| wait.since + limit < now()) {
                 let expected = format!("every operation to end in under {}", seconds(limit));
-                self.world.referee.fail(wait.violation(client, expected).within(limit));
+                return wait.violation(client, expected).within(limit);
             }
         }
     }
