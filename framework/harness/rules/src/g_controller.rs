@@ -56,6 +56,16 @@ breaches! {
         hint "a move changes one owner, and does not balance";
     CONTROLLER_HANGS: Limit, fits ["G1", "K2", "K7", "C4"], follows Actor,
         "a request to the controller does not end";
+
+    // In MIT's present edition, controllers are clients, and keep the configurations in a store.
+    CHANGE_ABANDONED: Harm, proves ["G1"], follows Nothing,
+        "a controller returns without its change, although it has no rival";
+    OLD_CONFIG_PUBLISHED: Harm, proves ["G3"], follows Nothing,
+        "a query returns an older configuration than an earlier query";
+    TWO_WINNERS: Harm, proves ["G1"], follows Nothing,
+        "two different configurations are published with one number";
+    CONFIG_NOT_PROPOSED: Harm, suggests ["G3", "G1"], follows Actor,
+        "a query returns none of the configurations that the controllers were given";
 }
 
 /// A request that makes a configuration.

@@ -116,7 +116,7 @@ breaches! {
     PUT_IN_DOUBT: Limit + own_limit, suggests ["K2", "V6"], follows Actor,
         "without any fault, a put takes effect but ends as `Maybe`";
     STORE_NOT_LINEARIZABLE: Harm, fits ["K2", "K1", "K8", "K5", "K9", "V2", "V5"], follows Actor,
-        "the history is not linearizable: no order of the gets and puts explains an answer";
+        "the history is not linearizable: no order of the gets and puts explains an answer", moves LOSES;
 }
 
 /// Reads a key again, and returns the violation that explains why the value lacks this append.

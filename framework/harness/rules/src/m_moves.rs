@@ -69,4 +69,20 @@ breaches! {
         "a group keeps more bytes than its shards need";
     OTHER_SHARD_WAITS: Limit, suggests ["M13", "M8", "M10"], follows Actor,
         "a shard gets no answer while the move of another one cannot finish";
+
+    // In MIT's present edition, controllers are clients, and move the shards themselves.
+    CHANGE_HANGS: Limit, fits ["M8", "M5", "M9", "K2", "K7"], follows Actor,
+        "a call of a controller does not end", family HANG;
+    CONTROLLER_LOOPS: Limit, fits ["M8", "M5", "G1", "M9"], follows Nothing,
+        "a controller gets answers, and keeps repeating its calls";
+    CHANGE_ENDS_EARLY: Harm, suggests ["M4", "M8"], follows Actor,
+        "a change ends while one of its groups is down";
+    CHANGE_NOT_RECOVERED: Harm, proves ["M8"], follows Nothing,
+        "a new controller does not finish an interrupted change";
+    FORMER_OWNER_ANSWERS: Harm, suggests ["M3", "M9", "M5"], follows Nothing,
+        "a group answers for a shard that it has given away";
+    OWNER_REFUSES: Limit, fits ["M5", "M9", "M8", "G1", "M4"], follows Nothing,
+        "a group keeps refusing a shard that it owns";
+    ASKS_FORMER_OWNER: Limit, proves ["M11"], follows Nothing,
+        "a clerk keeps asking a group that no longer owns the shard";
 }

@@ -231,7 +231,8 @@ impl Violation {
     }
 
     /// The same facts, as another kind of violation.
-    pub(crate) fn seen_as(mut self, breach: Breach) -> Self {
+    #[doc(hidden)]
+    pub fn seen_as(mut self, breach: Breach) -> Self {
         self.report.is_proof = breach.is_proof;
         Self { breach, ..self }
     }
