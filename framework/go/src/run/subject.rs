@@ -156,10 +156,8 @@ impl Subject {
             if has_missed_message || breach.is_some_and(Breach::is_unreadable) {
                 return Ok(WorkerResult::Skipped(NO_MESSAGES));
             }
-            // The battery treats this crate as part of the submission, and would blame the solution
-            // for a panic in it.
-            let is_own_place = |place: &str| place.starts_with("src/") && place.contains(".rs:");
-            if failure.panicked_at.as_deref().is_some_and(is_own_place) {
+            // The battery would blame the solution for a panic in this crate, or in the network.
+            if failure.panicked_at.as_deref().is_some_and(|place| place.contains(".rs:")) {
                 let facts = failure.facts.clone();
                 summary = RunSummary::not_passed(Failure { facts, ..own_failure(&order.test) });
             }
