@@ -71,17 +71,21 @@ func (s *solution) namesForAdapters(a *api) map[string]any {
 
 func (s *solution) namesForService(v *service) map[string]any {
 	names := map[string]any{
-		"Path":       v.path,
-		"Handlers":   handlers(v.server),
-		"HasRaft":    v.kind.hasRaft,
-		"RaftField":  v.raftField,
-		"Registered": s.registeredByTester(v),
-		"Line":       s.lineOf(v.pkg, v.kind.constructor),
-		"RPCPath":    path.Join(copyModule, rpcFolder),
-		"TesterPath": path.Join(copyModule, testerFolder),
+		"Path":           v.path,
+		"Handlers":       handlers(v.server),
+		"HasRaft":        v.kind.hasRaft,
+		"RaftField":      v.raftField,
+		"Registered":     s.registeredByTester(v),
+		"Line":           s.lineOf(v.pkg, v.kind.constructor),
+		"RPCPath":        path.Join(copyModule, rpcFolder),
+		"TesterPath":     path.Join(copyModule, testerFolder),
+		"ConfigPath":     path.Join(copyModule, configFolder),
+		"ControllerPath": path.Join(copyModule, shardctrler1.folders[0]),
+		"HasRecovery":    s.controllerMethod("InitController") != nil,
 	}
 	if v.server != nil {
 		names["Server"] = v.server.Obj().Name()
+		names["Service"] = s.serviceName(v)
 	}
 	return names
 }

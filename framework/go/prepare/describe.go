@@ -13,32 +13,36 @@ import (
 
 // description is what the host must know about a solution. src/build/description.rs explains the fields.
 type description struct {
-	Root         string              `json:"root"`
-	Edition      int                 `json:"edition"`
-	HasKill      bool                `json:"has_kill"`
-	HasSnapshots bool                `json:"has_snapshots"`
-	Unwritten    map[string]string   `json:"unwritten"`
-	Methods      []rpcMethod         `json:"methods,omitempty"`
-	Files        map[string][][2]int `json:"files"`
-	Environment  []string            `json:"environment,omitempty"`
-	Goroutines   map[string]string   `json:"goroutines"`
-	Statements   []statement         `json:"statements,omitempty"`
+	Root          string              `json:"root"`
+	Edition       int                 `json:"edition"`
+	HasKill       bool                `json:"has_kill"`
+	HasSnapshots  bool                `json:"has_snapshots"`
+	StoreReplicas int                 `json:"store_replicas"`
+	Unwritten     map[string]string   `json:"unwritten"`
+	Methods       []rpcMethod         `json:"methods,omitempty"`
+	Files         map[string][][2]int `json:"files"`
+	Environment   []string            `json:"environment,omitempty"`
+	Goroutines    map[string]string   `json:"goroutines"`
+	Statements    []statement         `json:"statements,omitempty"`
 }
 
 func (s *solution) describe(a *api) *description {
 	d := &description{
-		Root:         s.root,
-		Edition:      s.edition(a),
-		HasKill:      method(a.raft, "Kill") != nil,
-		HasSnapshots: a.hasSnapshots(),
-		Unwritten:    s.unwritten(a),
-		Methods:      s.describeMethods(a.raft),
-		Files:        map[string][][2]int{},
-		Goroutines:   map[string]string{},
-		Statements:   s.statements,
+		Root:          s.root,
+		Edition:       s.edition(a),
+		HasKill:       method(a.raft, "Kill") != nil,
+		HasSnapshots:  a.hasSnapshots(),
+		StoreReplicas: s.storeReplicas(),
+		Unwritten:     s.unwritten(a),
+		Methods:       s.describeRaftMethods(a),
+		Files:         map[string][][2]int{},
+		Goroutines:    map[string]string{},
+		Statements:    s.statements,
 	}
 	for _, service := range s.services {
-		d.Methods = append(d.Methods, s.describeMethods(service.server)...)
+		if service.server != nil {
+			d.Methods = append(d.Methods, s.describeMethods(s.serviceName(service), service.server)...)
+		}
 		if service.kind == rsm && s.isTested(service) {
 			d.Methods = append(d.Methods, rpcMethod{Service: "RSM", Name: "Submit"}) // see lab.ServeSubmit
 		}
@@ -107,7 +111,7 @@ func (s *solution) wrappers(f *file, a *api) [][2]int {
 			slices.ContainsFunc(uses, isFrom(labrpcPath, "Call")) && isStraight(function)
 		wrapsSave := !locks && strings.HasPrefix(name, "persist") && isStraight(function) ||
 			function.Recv != nil && slices.ContainsFunc(s.uses(function.Recv), a.isPersister)
-		if wrapsLock || wrapsCall || wrapsSave || function == s.redirected || s.isLikePrintf(function) {
+		if wrapsLock || wrapsCall || wrapsSave || function == s.redirected || s.isLikePrintf(function) || s.isOfStoreClerk(function) {
 			lines = append(lines, [2]int{s.fset.Position(function.Pos()).Line, s.fset.Position(function.End()).Line})
 		}
 	}

@@ -101,6 +101,7 @@ func compile(found *layout, name, work string, platform build.Context) (*descrip
 	if err := s.check(exports); err != nil {
 		return nil, err
 	}
+	s.chooseStore()
 	api, err := s.findAPI()
 	if err != nil {
 		return nil, err

@@ -22,10 +22,17 @@ type rpcField struct {
 	Codes []code `json:"codes,omitempty"`
 }
 
-func (s *solution) describeMethods(server *types.Named) []rpcMethod {
+func (s *solution) describeRaftMethods(a *api) []rpcMethod {
+	if a.raft == nil {
+		return nil
+	}
+	return s.describeMethods(a.raft.Obj().Name(), a.raft)
+}
+
+func (s *solution) describeMethods(service string, server *types.Named) []rpcMethod {
 	var methods []rpcMethod
 	for _, handler := range handlers(server) {
-		m := rpcMethod{Service: server.Obj().Name(), Name: handler.Name()}
+		m := rpcMethod{Service: service, Name: handler.Name()}
 		s.addFields(&m, "args", paramsOf(handler).At(0).Type(), 1)
 		s.addFields(&m, "reply", paramsOf(handler).At(1).Type(), 1)
 		methods = append(methods, m)

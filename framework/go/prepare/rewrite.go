@@ -29,10 +29,25 @@ func (s *solution) rewrite(a *api) {
 		}
 	}
 	s.registerEarly()
+	s.reportRestores()
 	for _, save := range a.saves {
 		f, decl := s.declaration(save)
 		// The first deferred call runs last, after the Persister's own lock is released.
 		f.Insert(decl.Body.Lbrace+1, "defer "+decl.Recv.List[0].Names[0].Name+".labSave();")
+	}
+}
+
+// reportRestores lets the host see each snapshot that a group of shardkv1 restores.
+func (s *solution) reportRestores() {
+	group := s.service(shardgrp)
+	if group == nil {
+		return
+	}
+	restore := method(group.server, "Restore")
+	if endsWithBytes(restore, 1) && !s.ignoresLastParam(restore) {
+		if f, decl := s.declaration(restore); decl != nil {
+			f.Insert(decl.Body.Lbrace+1, "_lab.ReportRestore("+paramsOf(restore).At(0).Name()+");")
+		}
 	}
 }
 

@@ -17,8 +17,8 @@ type serviceKind struct {
 	// The parameters that the constructor must have. It may have more.
 	params  []string
 	hasRaft bool
-	// Another service that this one needs in the same program.
-	base *serviceKind
+	// The other services that this one needs in the same program.
+	bases []*serviceKind
 }
 
 var (
@@ -39,7 +39,7 @@ var (
 		constructor: "MakeRSM", params: []string{"servers", "me", "persister", "maxraftstate", "sm"},
 	}
 	kvraft1 = &serviceKind{
-		name: "kvraft1", folders: []string{"kvraft1"}, hasRaft: true, base: rsm,
+		name: "kvraft1", folders: []string{"kvraft1"}, hasRaft: true, bases: []*serviceKind{rsm},
 		constructor: "StartKVServer", params: []string{"servers", "gid", "me", "persister", "maxraftstate"},
 	}
 	shardctrler = &serviceKind{
@@ -47,21 +47,37 @@ var (
 		constructor: "StartServer", params: []string{"servers", "me", "persister"},
 	}
 	shardkv = &serviceKind{
-		name: "shardkv", folders: []string{"shardkv"}, hasRaft: true, base: shardctrler,
+		name: "shardkv", folders: []string{"shardkv"}, hasRaft: true, bases: []*serviceKind{shardctrler},
 		constructor: "StartServer", params: []string{"servers", "me", "persister", "maxraftstate", "gid", "ctrlers", "make_end"},
 	}
+	shardgrp = &serviceKind{
+		name: "shardgrp", folders: []string{"shardkv1/shardgrp"}, hasRaft: true, bases: []*serviceKind{rsm},
+		constructor: "StartServerShardGrp", params: kvraft1.params,
+	}
+	shardctrler1 = &serviceKind{
+		name: "shardctrler1", folders: []string{"shardkv1/shardctrler"}, bases: []*serviceKind{kvsrv},
+		constructor: "MakeShardCtrler", params: []string{"clnt"},
+	}
+	shardkv1 = &serviceKind{
+		name: "shardkv1", folders: []string{"shardkv1"}, hasRaft: true, bases: []*serviceKind{shardgrp, shardctrler1},
+		constructor: "MakeClerk", params: []string{"clnt", "sck"},
+	}
 
-	serviceKinds = []*serviceKind{kvsrv, lock, kvraft, rsm, kvraft1, shardctrler, shardkv}
+	serviceKinds = []*serviceKind{kvsrv, lock, kvraft, rsm, kvraft1, shardctrler, shardkv, shardgrp, shardctrler1, shardkv1}
 )
 
-// The package with the messages and the errors of kvsrv1.
-const rpcFolder = "kvsrv1/rpc"
+const (
+	// The package with the messages and the errors of kvsrv1.
+	rpcFolder = "kvsrv1/rpc"
+	// The package with the configurations of shardkv1.
+	configFolder = "shardkv1/shardcfg"
+)
 
 // service is a loaded package of one of the serviceKinds.
 type service struct {
 	*pkg
 	kind *serviceKind
-	// The server's type. It is nil for the lock.
+	// The server's type. It is nil if the package has only a client.
 	server *types.Named
 	// The path from the server to its Raft, if it has one.
 	raftField string
@@ -78,8 +94,8 @@ func (k *serviceKind) folderIn(root string) string {
 }
 
 func (s *solution) loadService(kind *serviceKind) error {
-	if kind.base != nil {
-		if err := s.loadService(kind.base); err != nil {
+	for _, base := range kind.bases {
+		if err := s.loadService(base); err != nil {
 			return err
 		}
 	}
@@ -111,9 +127,9 @@ func (v *service) findServer(a *api) error {
 	}
 	result := constructor.Results().At(0).Type()
 	switch v.kind {
-	case lock:
+	case lock, shardctrler1, shardkv1:
 		return nil
-	case kvsrv, kvraft1:
+	case kvsrv, kvraft1, shardgrp:
 		// The constructor returns a list of interfaces, so it does not name the server's type.
 		if v.server = v.typeWithHandlers(); v.server == nil {
 			return problemf("interface", "package %s has no type `KVServer`", v.types.Name())
@@ -140,9 +156,17 @@ func (v *service) typeWithHandlers() *types.Named {
 	return nil
 }
 
-// isTested reports whether the host starts the servers of this service. An rsm inside kvraft1 is only
-// a library.
-func (s *solution) isTested(v *service) bool { return v.kind != rsm || s.service(kvraft1) == nil }
+// isTested reports whether the host calls this service. An rsm below another service is only a library.
+func (s *solution) isTested(v *service) bool { return v.kind != rsm || len(s.services) == 1 }
+
+// controllerMethod returns a method of shardkv1's controller, or nil.
+func (s *solution) controllerMethod(name string) *types.Func {
+	controller := s.service(shardctrler1)
+	if controller == nil {
+		return nil
+	}
+	return method(named(signatureOf(controller.pkg, shardctrler1.constructor, 1).Results().At(0).Type()), name)
+}
 
 func raftFieldOf(server, raft *types.Named) string {
 	// The controller's tester uses this method, and the others use the field.

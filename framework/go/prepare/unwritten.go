@@ -26,7 +26,7 @@ func (s *solution) addUnwrittenRaft(a *api, parts map[string]string) {
 	isSave := func(o types.Object) bool {
 		return slices.ContainsFunc(a.saves, func(save *types.Func) bool { return save.Name() == o.Name() })
 	}
-	if !slices.ContainsFunc(s.describeMethods(a.raft), func(m rpcMethod) bool { return len(m.Fields)+len(m.Unexported) > 0 }) {
+	if !slices.ContainsFunc(s.describeRaftMethods(a), func(m rpcMethod) bool { return len(m.Fields)+len(m.Unexported) > 0 }) {
 		parts["2A"] = "no RPC message has a field"
 	}
 	if s.ignoresLastParam(method(a.raft, "Start")) {
@@ -74,6 +74,15 @@ func (s *solution) addUnwrittenService(v *service, parts map[string]string) {
 		require(replies, "4B", "no handler uses its reply")
 		require(s.usesMakeEnd(v), "moves", "the server never uses `make_end`")
 		require(usesSnapshots, "snapshots", "the service does not use snapshots")
+	case shardgrp:
+		require(replies, "groups", "no handler of shardgrp uses its reply")
+		require(!s.ignoresLastParam(method(v.server, "Restore")), "snapshots", "`Restore` of shardgrp does not use its data")
+	case shardctrler1:
+		require(!s.ignoresLastParam(s.controllerMethod("InitConfig")), "5A", "`InitConfig` does not use its configuration")
+		require(!s.ignoresLastParam(s.controllerMethod("ChangeConfigTo")), "moves", "`ChangeConfigTo` does not use its configuration")
+		require(s.callsAnything(s.controllerMethod("InitController")), "5B", "`InitController` does nothing")
+	case shardkv1:
+		require(usesFunction("Query"), "groups", "the clerk never calls `Query`")
 	}
 }
 
@@ -114,6 +123,17 @@ func (s *solution) usesMakeEnd(v *service) bool {
 		}
 	}
 	return ofField > 1 || ofParam > ofField
+}
+
+// callsAnything reports whether a function exists, and makes a call other than a print.
+func (s *solution) callsAnything(function *types.Func) bool {
+	if function == nil {
+		return false
+	}
+	_, decl := s.declaration(function)
+	return decl == nil || slices.ContainsFunc(decl.Body.List, func(statement ast.Stmt) bool {
+		return !s.printsText(statement) && source.All[*ast.CallExpr](statement) != nil
+	})
 }
 
 func (s *solution) ignoresLastParam(function *types.Func) bool {

@@ -12,20 +12,20 @@ use crate::present;
 #[derive(Clone, Copy)]
 pub(crate) struct Edition(pub(crate) u32);
 
-/// The first edition with `rsm` and `kvraft1`.
+/// The first edition with `rsm`, `kvraft1` and `shardkv1`.
 const PRESENT: u32 = 2025;
 
 /// The folders of the labs that the battery cannot run in Go.
-const UNTESTED: [&str; 3] = ["mr", "kvsrv", "shardkv1"];
+const UNTESTED: [&str; 2] = ["mr", "kvsrv"];
 
-/// The tests of the present editions, which have a lab 3 of their own.
+/// The tests of the present editions, which have replicated services of their own.
 static PRESENT_TESTS: LazyLock<Vec<Test>> = LazyLock::new(|| {
     let labs = |digits: &[char]| {
         Vec::from_iter(TESTS.iter().filter(|it| it.part.starts_with(digits)).copied())
     };
     let mut own = [present::RSM, present::KVRAFT1].concat();
     own.sort_by_key(|test| ["3S", "3A", "3B", "3X", "3R"].iter().position(|it| *it == test.part));
-    [labs(&['1', '2']), own, labs(&['4'])].concat()
+    [labs(&['1', '2']), own, present::SHARDKV1.to_vec()].concat()
 });
 
 /// The ports of tests that older editions lack, each with the first edition that has it.
@@ -76,15 +76,9 @@ impl Edition {
 
     /// Returns the reason if the battery cannot test `package` as this edition defines it.
     pub(crate) fn lacks(self, package: Package) -> Option<&'static str> {
-        match (self.0, package) {
-            (2024, Package::KvSrv | Package::Lock) => {
-                Some("the kvsrv of this edition has no versions and no lock")
-            }
-            (PRESENT.., Package::ShardCtrler | Package::ShardKv) => {
-                Some("the sharded service of this edition has another design")
-            }
-            _ => None,
-        }
+        let is_lab_1 = matches!(package, Package::KvSrv | Package::Lock);
+        (self.0 == 2024 && is_lab_1)
+            .then_some("the kvsrv of this edition has no versions and no lock")
     }
 
     /// Returns our name for the part that this edition calls `part`, if the two differ.
@@ -100,10 +94,7 @@ impl Edition {
     /// Returns the edition's name for one of our parts, or `None` if the edition lacks that part.
     pub(crate) fn name_of(self, part: &str) -> Option<String> {
         match (self.0, part.split_at_checked(1)?) {
-            (_, (_, "X" | "R") | ("4", "C"))
-            | (..=2020, ("2", "D"))
-            | (PRESENT.., ("4", _))
-            | (..=2024, ("1", _)) => None,
+            (_, (_, "X" | "R") | ("4", "C")) | (..=2020, ("2", "D")) | (..=2024, ("1", _)) => None,
             (_, ("1", _)) => Some("lab 2".to_owned()),
             (..=2023, _) => Some(part.to_owned()),
             (_, ("2", letter)) => Some(format!("3{letter}")),
@@ -113,6 +104,11 @@ impl Edition {
             (_, ("3", letter)) => Some(format!("4{letter}")),
             (_, (_, letter)) => Some(format!("5{letter}")),
         }
+    }
+
+    /// The part in which the groups of a sharded service first move shards.
+    pub(crate) fn part_of_moves(self) -> &'static str {
+        if self.0 < PRESENT { "4B" } else { "5A" }
     }
 
     /// Returns our name for `part`, with the edition's name if that differs: `2C (your 3C)`.

@@ -66,6 +66,8 @@ var (
 	MakeRaft, MakeServer, MakeController func(Setup) Raft
 	MakeSingleServer                     func()
 	MakeClerk, MakeControllerClerk       func(Setup) Client
+	MakeShardServer                      func(Setup) Raft
+	MakeShardClerk, MakeShardCtrler      func(Setup) Client
 	MakeLock                             func(store Store, name string) Client
 )
 

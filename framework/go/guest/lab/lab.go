@@ -39,6 +39,13 @@ const (
 	callMakeLock
 	callAcquire
 	callRelease
+	callMakeShardServer
+	callMakeShardClerk
+	callMakeShardCtrler
+	callPlan
+	callInitConfig
+	callChangeConfig
+	callInitController
 )
 
 func init() {
@@ -83,6 +90,11 @@ func serve() {
 	case callMakeController:
 		raft = MakeController(readSetup())
 		labrpc.PutHandlers()
+	case callMakeShardServer:
+		setup := readSetup()
+		restoreWatcher = setup.handles[0]
+		raft = MakeShardServer(setup)
+		labrpc.PutHandlers()
 	case callMakeSingleServer:
 		MakeSingleServer()
 		labrpc.PutHandlers()
@@ -90,6 +102,10 @@ func serve() {
 		addClient(MakeClerk(readSetup()))
 	case callMakeControllerClerk:
 		addClient(MakeControllerClerk(readSetup()))
+	case callMakeShardClerk:
+		addClient(MakeShardClerk(readSetup()))
+	case callMakeShardCtrler:
+		addClient(MakeShardCtrler(readSetup()))
 	case callMakeLock:
 		addClient(MakeLock(Store{host.Int(1)}, host.String(0)))
 	default:

@@ -30,7 +30,7 @@ func Find[S any](services Services) *S {
 			return found
 		}
 	}
-	panic("`StartKVServer` does not return its " + reflect.TypeFor[S]().Name())
+	panic("the constructor of a server does not return its " + reflect.TypeFor[S]().Name())
 }
 
 // Kill kills each service, as the tester of 2025 does. Later testers end the process instead.

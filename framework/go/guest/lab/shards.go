@@ -47,13 +47,16 @@ func (c ControllerClerk) serve(call int) {
 func (s Setup) Controllers() []*labrpc.ClientEnd { return labrpc.ControllerEnds(s.handles[0]) }
 
 // MakeEnd returns the argument `make_end` of shardkv's constructors.
-func (s Setup) MakeEnd() func(string) *labrpc.ClientEnd {
+func (s Setup) MakeEnd() func(string) *labrpc.ClientEnd { return directory(s.handles[1]) }
+
+// directory returns a function that asks the host's handle for the end to a server.
+func directory(handle int) func(server string) *labrpc.ClientEnd {
 	// Cache the handles: solutions ask for an end before each call, and the host never frees one.
 	handles := map[string]int{}
 	return func(server string) *labrpc.ClientEnd {
 		if _, isKnown := handles[server]; !isKnown {
 			host.PutString(server)
-			runtime.LabRequest(runtime.LabRPC, int64(s.handles[1]))
+			runtime.LabRequest(runtime.LabRPC, int64(handle))
 			handles[server] = host.Int(0)
 		}
 		return labrpc.Ends(handles[server], 1)[0]

@@ -4,10 +4,8 @@ package lab
 
 import (
 	"runtime"
-	"strconv"
 
 	"raftlab/guest/host"
-	"raftlab/guest/labrpc"
 )
 
 // Answer is the result of a get or a put in kvsrv1. Err is the name of one of the course's constants, or
@@ -18,7 +16,7 @@ type Answer struct {
 	Err     string
 }
 
-// VersionedClerk is a client of kvsrv1 or kvraft1.
+// VersionedClerk is a client of kvsrv1, kvraft1 or shardkv1.
 type VersionedClerk struct {
 	Get func(key string) Answer
 	Put func(key, value string, version uint64) Answer
@@ -67,35 +65,4 @@ func (s Store) Put(key, value string, version uint64) Answer {
 func (s Store) request() Answer {
 	runtime.LabRequest(runtime.LabRPC, int64(s.handle))
 	return Answer{Err: host.String(0), Value: host.String(1), Version: uint64(host.Int(0))}
-}
-
-// endsOfClients maps each tester.Clnt to its ends, by the names of their servers.
-var endsOfClients map[any]map[string]*labrpc.ClientEnd
-
-// NewClnt returns a tester.Clnt whose calls go through these ends, and the names of their servers.
-func NewClnt[C any](ends []*labrpc.ClientEnd) (clnt *C, servers []string) {
-	if endsOfClients == nil {
-		endsOfClients = map[any]map[string]*labrpc.ClientEnd{}
-	}
-	// The extra byte gives each Clnt its own address, even if C is an empty type.
-	clnt = &new(struct {
-		value C
-		_     byte
-	}).value
-	endsOfClients[clnt] = map[string]*labrpc.ClientEnd{}
-	for i, end := range ends {
-		// The course's tester names a server by its group and its index.
-		servers = append(servers, "server-0-"+strconv.Itoa(i))
-		endsOfClients[clnt][servers[i]] = end
-	}
-	return clnt, servers
-}
-
-// CallThrough is the body of tester.Clnt.Call.
-func CallThrough(clnt any, server, method string, args, reply any) bool {
-	end := endsOfClients[clnt][server]
-	if end == nil {
-		panic("the clerk calls the server `" + server + "`, but `MakeClerk` did not get that name")
-	}
-	return end.Call(method, args, reply)
 }

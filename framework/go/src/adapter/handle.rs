@@ -6,6 +6,7 @@ use std::sync::Arc;
 
 use labapi::{Controller, Directory};
 use labrpc::{ClientEnd, Transport};
+use labrt_host::{Place, guest};
 
 use super::process::Process;
 use super::program::Program;
@@ -20,6 +21,8 @@ pub(super) enum Handle {
     Directory(Arc<dyn Directory>),
     Store(SharedStore),
     Counter(counter::Watcher),
+    /// Sees each call of a shard group's `Restore`, with its line.
+    Restores(Arc<dyn Fn(Place) + Send + Sync>),
 }
 
 impl Handle {
@@ -41,6 +44,10 @@ impl Handle {
             Self::Store(store) => store.call(request),
             Self::Counter(watcher) => {
                 counter::report(watcher, &request);
+                Values::default()
+            }
+            Self::Restores(watcher) => {
+                watcher(guest::place_of(Location::caller()));
                 Values::default()
             }
         }

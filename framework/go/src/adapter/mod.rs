@@ -4,6 +4,7 @@
 mod client;
 mod config;
 mod counter;
+mod ctrler;
 mod goroutine;
 mod handle;
 mod kv;
@@ -17,5 +18,6 @@ mod versions;
 
 pub(crate) use client::Client;
 pub(crate) use counter::{CounterCall, IncResult, submit};
+pub(crate) use ctrler::{ShardConfig, ShardCtrler};
 pub(crate) use program::{Program, Spec};
 pub(crate) use raft::Server;

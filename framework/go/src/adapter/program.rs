@@ -54,8 +54,11 @@ impl Spec {
             ]);
         }
         // A duplicate can overtake its original, and then no clerk can tell the outcome of a put.
-        if matches!(self.package, Package::Rsm | Package::KvRaft1) {
+        if matches!(self.package, Package::Rsm | Package::KvRaft1 | Package::ShardKv1) {
             lacks.push(Capability::Duplicates);
+        }
+        if self.description.unwritten.contains_key("5B") {
+            lacks.push(Capability::ControllerRecovery);
         }
         lacks.extend(self.mapping.lacks());
         lacks

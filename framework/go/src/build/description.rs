@@ -37,8 +37,10 @@ pub(crate) struct Description {
     pub(crate) has_kill: bool,
     /// Whether Raft has the snapshot interface of 2021 and later.
     pub(crate) has_snapshots: bool,
-    /// The parts that are not written yet, each with the evidence. The keys `moves` and `snapshots`
-    /// stand for two further steps of part 4B.
+    /// The number of servers in the store of `shardkv1` if that is a `kvraft1`, and otherwise 0.
+    pub(crate) store_replicas: usize,
+    /// The parts that are not written yet, each with the evidence. The keys `groups`, `moves` and
+    /// `snapshots` stand for further steps of a sharded service's first part.
     pub(crate) unwritten: BTreeMap<String, String>,
     pub(crate) methods: Vec<Method>,
     /// The user's own files, each with the line ranges of its wrappers: functions that only lock,

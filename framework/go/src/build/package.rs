@@ -16,11 +16,13 @@ pub(crate) enum Package {
     ShardCtrler,
     /// This module also contains the shard controller.
     ShardKv,
+    /// This module also contains `rsm`, the groups, the controller and its store.
+    ShardKv1,
 }
 
 impl Package {
     /// All packages in build order. Raft comes first, because the services need its field mapping.
-    pub(crate) const ALL: [Self; 8] = [
+    pub(crate) const ALL: [Self; 9] = [
         Self::Raft,
         Self::KvSrv,
         Self::Lock,
@@ -29,6 +31,7 @@ impl Package {
         Self::KvRaft1,
         Self::ShardCtrler,
         Self::ShardKv,
+        Self::ShardKv1,
     ];
 
     /// The package's name, as in `prepare/services.go`.
@@ -42,6 +45,7 @@ impl Package {
             Self::KvRaft1 => "kvraft1",
             Self::ShardCtrler => "shardctrler",
             Self::ShardKv => "shardkv",
+            Self::ShardKv1 => "shardkv1",
         }
     }
 
@@ -63,6 +67,7 @@ impl Package {
             Self::KvRaft1 => "kvraft",
             Self::ShardCtrler => "shardmaster",
             Self::ShardKv => "shardkv1",
+            Self::ShardKv1 => "shardkv",
             Self::KvSrv | Self::Lock | Self::Rsm => self.folder(),
         };
         let word = word.trim_start_matches("./").trim_end_matches('/');
@@ -71,14 +76,14 @@ impl Package {
 
     /// Whether the package's keys have versions, so that a put has an outcome.
     pub(crate) fn has_versions(self) -> bool {
-        matches!(self, Self::KvSrv | Self::Lock | Self::KvRaft1)
+        matches!(self, Self::KvSrv | Self::Lock | Self::KvRaft1 | Self::ShardKv1)
     }
 
     pub(crate) fn has_raft(self) -> bool {
         !matches!(self, Self::KvSrv | Self::Lock)
     }
 
-    /// Whether the package belongs to lab 1 or lab 4, which a solution may leave out.
+    /// Whether the package belongs to lab 1 or to a sharded service, which a solution may leave out.
     pub(crate) fn is_optional(self) -> bool {
         !matches!(self, Self::Raft | Self::KvRaft | Self::Rsm | Self::KvRaft1)
     }

@@ -144,7 +144,10 @@ fn missing_write<'a>(operations: &'a [Operation], read: &Operation) -> Option<(&
 }
 
 /// The operation that `evidence` cannot linearize.
-fn blocked<'a>(operations: &'a [Operation], evidence: &Evidence) -> Option<&'a Operation> {
+pub(super) fn blocked<'a>(
+    operations: &'a [Operation],
+    evidence: &Evidence,
+) -> Option<&'a Operation> {
     let blocked = evidence.operations.get(evidence.blocked)?;
     operations.iter().find(|it| it.client == blocked.client && micros(it.call) == blocked.from)
 }

@@ -5,6 +5,8 @@
 //!
 //! * `rsm` replicates a counter of the lab. `counters` calls it, and `executions` checks it.
 //! * `kvraft1` has the clerk of lab 1. `store` makes its clients, and `history` checks their answers.
+//!
+//! `sharded` has the tests of the present lab 5, `shardkv1`.
 
 mod counters;
 mod executions;
@@ -12,9 +14,11 @@ mod history;
 mod randomized;
 mod rsm_ports;
 mod rsm_targeted;
+mod sharded;
 mod store;
 mod store_ports;
 mod store_targeted;
 mod table;
 
+pub(crate) use sharded::SHARDKV1;
 pub(crate) use table::{KVRAFT1, RSM};

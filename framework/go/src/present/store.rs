@@ -3,7 +3,7 @@
 use std::ops::Deref;
 use std::time::Duration;
 
-use lab_cluster::{Clients, Flag, KvCluster, KvSetup, Lab, Pending, VersionedClient};
+use lab_cluster::{Clients, Flag, KvCluster, KvSetup, Lab, Pending, VersionedClient, World};
 use lab_rules::k_service::marker;
 
 use super::history;
@@ -70,8 +70,7 @@ impl Store {
         self.client(to).begin("an operation", work).finish(LIMIT, HAS_MAJORITY);
     }
 
-    /// Starts a client that updates random `keys`, at least once and until `stop` is set. It pauses for up to
-    /// `pause_ms` between two updates.
+    /// Starts a client that runs [`update_until`].
     pub(super) fn begin_updates(
         &self,
         keys: &[String],
@@ -82,16 +81,7 @@ impl Store {
         let keys = keys.to_vec();
         let stop = stop.clone();
         self.client(&self.everyone()).begin("an operation", move |client| {
-            for count in 0.. {
-                let key = &keys[cluster.random(0..keys.len())];
-                update(client, key, count);
-                if stop.is_set() {
-                    // A later put may replace the value, so only a prompt read shows whether it took effect.
-                    client.get(key);
-                    break;
-                }
-                cluster.sleep_ms(cluster.random(0..=pause_ms));
-            }
+            update_until(&cluster, client, &keys, pause_ms, &stop);
         })
     }
 
@@ -112,6 +102,26 @@ impl Store {
 pub(super) fn update(client: &mut VersionedClient, key: &str, count: u32) {
     let version = client.version(key);
     client.put(key, &marker(client.number() as u32, count), version);
+}
+
+/// Updates random `keys`, at least once and until `stop` is set, with pauses of up to `pause_ms`.
+pub(super) fn update_until(
+    world: &World,
+    client: &mut VersionedClient,
+    keys: &[String],
+    pause_ms: u64,
+    stop: &Flag,
+) {
+    for count in 0.. {
+        let key = &keys[world.random(0..keys.len())];
+        update(client, key, count);
+        if stop.is_set() {
+            // A later put may replace the value, so only a prompt read shows whether it took effect.
+            client.get(key);
+            break;
+        }
+        world.sleep_ms(world.random(0..=pause_ms));
+    }
 }
 
 pub(super) fn keys(count: usize) -> Vec<String> {

@@ -8,13 +8,23 @@ use lab_harness::{Approach, Test};
 
 use super::{randomized, rsm_ports, rsm_targeted, store_ports, store_targeted};
 
-type Rules = &'static [&'static str];
+pub(super) type Rules = &'static [&'static str];
 
-const fn targeted(name: &'static str, title: &'static str, rules: Rules, run: fn(&Lab)) -> Test {
+pub(super) const fn targeted(
+    name: &'static str,
+    title: &'static str,
+    rules: Rules,
+    run: fn(&Lab),
+) -> Test {
     Test::new(name, title, rules, run).failing_for(&[]).naming_costs()
 }
 
-const fn port(name: &'static str, title: &'static str, rules: Rules, run: fn(&Lab)) -> Test {
+pub(super) const fn port(
+    name: &'static str,
+    title: &'static str,
+    rules: Rules,
+    run: fn(&Lab),
+) -> Test {
     targeted(name, title, rules, run).with_approach(Approach::Classic)
 }
 

@@ -51,11 +51,59 @@ const PRESENT_HINTS: &[(&str, &str)] = &[
     ),
 ];
 
+/// The hints for `shardkv1`, whose controllers are clients. They come before those for `rsm`.
+const SHARDKV1_HINTS: &[(&str, &str)] = &[
+    (
+        "G1",
+        "store the next configuration with a put that names a version, and after `ErrMaybe` read the key to see whose put has won",
+    ),
+    (
+        "G3",
+        "publish with the version at which the previous configuration was read, and never if the stored `Num` is already as high",
+    ),
+    ("M1", "put each freeze, install and delete into the log, and let only `DoOp` act on them"),
+    ("M2", "move every shard whose owner differs between the current and the next configuration"),
+    (
+        "M3",
+        "in `DoOp`, answer `ErrWrongGroup` to a get or put unless the shard is installed and not frozen",
+    ),
+    (
+        "M4",
+        "install only the data of a freeze that has succeeded, and publish only after every install",
+    ),
+    (
+        "M5",
+        "keep the highest `Num` of each shard; refuse a lower one, and let a repeated request with the same one change nothing",
+    ),
+    ("M7", "a put that one group may have executed is a retry at the next group too"),
+    (
+        "M8",
+        "store the next configuration before the first freeze, let `InitController` repeat all its moves, and expect that some are done",
+    ),
+    (
+        "M9",
+        "a snapshot needs the state and the `Num` of each shard; decode it into new variables, and give group 1 its shards before `MakeRSM` restores one",
+    ),
+    (
+        "M11",
+        "a group may be gone for good, so stop asking it after a round without an answer, and query the configuration again",
+    ),
+    ("M12", "delete a shard's keys at the old owner, but only after the install has succeeded"),
+    ("M13", "freeze only the shards that move, and hold no lock during a call"),
+    (
+        "V5",
+        "a server that does not answer, or answers `ErrWrongLeader`, may have executed the put; every further request is a retry, even to another group",
+    ),
+];
+
 /// The text of `hint` for this package of a Go solution.
 pub(super) fn in_go(hint: &Hint, package: Package) -> &str {
-    let present =
-        if matches!(package, Package::Rsm | Package::KvRaft1) { PRESENT_HINTS } else { &[] };
-    let own = present.iter().chain(HINTS).find(|(id, _)| hint.id.as_deref() == Some(id));
+    let lists: &[&[_]] = match package {
+        Package::ShardKv1 => &[SHARDKV1_HINTS, PRESENT_HINTS, HINTS],
+        Package::Rsm | Package::KvRaft1 => &[PRESENT_HINTS, HINTS],
+        _ => &[HINTS],
+    };
+    let own = lists.iter().copied().flatten().find(|(id, _)| hint.id.as_deref() == Some(id));
     own.map_or(&hint.words, |(_, text)| text)
 }
 
@@ -107,7 +155,8 @@ mod tests {
     #[test]
     fn each_hint_replaces_one_of_the_battery() {
         let hints = hints();
-        let mut unknown: Vec<_> = HINTS.iter().chain(PRESENT_HINTS).map(|(id, _)| *id).collect();
+        let mut unknown: Vec<_> =
+            [HINTS, PRESENT_HINTS, SHARDKV1_HINTS].concat().iter().map(|(id, _)| *id).collect();
         unknown.retain(|id| hints.iter().all(|(known, _)| known != id));
         assert_eq!(unknown, ["THREAD_ENDED"], "only a trail has that one");
     }

@@ -33,6 +33,7 @@ pub(crate) fn package_of(test: &Test) -> Package {
     match test.crates {
         // Only the tests of the present edition run no crate of the Rust lab.
         [] if present::RSM.iter().any(|it| it.name == test.name) => Package::Rsm,
+        [] if test.part.starts_with('5') => Package::ShardKv1,
         [] => Package::KvRaft1,
         // The IDs of the lock's rules begin with D.
         [StudentCrate::KvSrv] if test.rules.iter().any(|rule| rule.starts_with('D')) => {
@@ -81,6 +82,14 @@ pub(crate) fn unwritten_part(test: &Test, solution: &Description) -> Option<Skip
             &["2A", "2B", "2C", "4B", "moves", "4A"]
         }
         Package::ShardKv => &["2A", "2B", "2C", "4B", "moves"],
+        Package::ShardKv1 if test.name == "5A::init_query" => &["1A", "5A"],
+        Package::ShardKv1 if test.name == "5A::static_one_shard_group" => {
+            &["1A", "2A", "2B", "3S", "5A", "groups"]
+        }
+        Package::ShardKv1 if test.needs.contains(&Capability::ControllerRecovery) => {
+            &["1A", "2A", "2B", "2C", "3S", "5A", "groups", "moves", "5B"]
+        }
+        Package::ShardKv1 => &["1A", "2A", "2B", "2C", "3S", "5A", "groups", "moves"],
     };
     unwritten(needed, solution)
 }
@@ -108,8 +117,11 @@ fn unwritten(parts: &[&str], solution: &Description) -> Option<Skip> {
     let (part, evidence) = parts.iter().find_map(|it| solution.unwritten.get_key_value(*it))?;
     let edition = Edition(solution.edition);
     Some(Skip::unwritten(match part.as_str() {
-        "moves" | "snapshots" => {
-            format!("part {} is not finished: {evidence}", edition.both_names("4B"))
+        "groups" | "moves" | "snapshots" => {
+            format!(
+                "part {} is not finished: {evidence}",
+                edition.both_names(edition.part_of_moves())
+            )
         }
         _ => format!("part {} is not written yet: {evidence}", edition.both_names(part)),
     }))
@@ -127,6 +139,7 @@ pub(crate) fn lack_of_snapshots(package: Package, solution: &Description) -> Opt
             unwritten(&["2C", "2D", "3B"], solution)
         }
         Package::ShardKv => unwritten(&["2C", "2D", "snapshots"], solution),
+        Package::ShardKv1 => unwritten(&["2C", "2D", "3B", "snapshots"], solution),
         Package::KvSrv | Package::Lock | Package::ShardCtrler => None,
     }
 }
@@ -153,7 +166,9 @@ pub(crate) fn cost(test: &Test) -> u64 {
         (_, "2C") if test.name.contains("reliable") => 20,
         (_, "2C" | "2D") => 3,
         (_, "4B") if test.name.contains("concurrent") => 40,
-        _ if matches!(package_of(test), Package::KvRaft | Package::ShardKv) => 15,
+        _ if matches!(package_of(test), Package::KvRaft | Package::ShardKv | Package::ShardKv1) => {
+            15
+        }
         _ if matches!(package_of(test), Package::Rsm | Package::KvRaft1) => 4,
         _ => 1,
     }

@@ -40,6 +40,13 @@ pub(crate) enum Call {
     MakeLock,
     Acquire,
     Release,
+    MakeShardServer,
+    MakeShardClerk,
+    MakeShardCtrler,
+    Plan,
+    InitConfig,
+    ChangeConfig,
+    InitController,
 }
 
 /// The arguments or the results of a call or a request.

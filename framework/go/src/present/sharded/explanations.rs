@@ -1,0 +1,187 @@
+//! Names a failure more closely if the notes show that the groups disagree with the configuration, and
+//! lists the steps that have led to it. The battery's trails know no controller that is a client.
+
+use std::time::Duration;
+
+use lab_history::versions::Operation;
+use lab_messages::in_brief;
+use lab_report::places::is_submission_file;
+use lab_rules::{Breach, Violation, WitnessedStep, seconds};
+use labapi::{GroupId, PutOutcome};
+use labgob::Value;
+use labrt_host::{Place, now};
+
+use super::keys::shard_of;
+use super::links::STORE;
+use super::notes::{Call, Record};
+
+/// A clerk that has not called a group for this long has stopped asking it.
+const RECENTLY: Duration = Duration::from_secs(10);
+/// The test may learn of a configuration this much later than a clerk.
+const QUERY_LAG: Duration = Duration::from_secs(1);
+
+/// A violation whose steps are at the servers of `group`.
+pub(super) struct Explained {
+    pub(super) violation: Violation,
+    pub(super) group: GroupId,
+}
+
+fn source(place: Place) -> Option<String> {
+    is_submission_file(place.file()).then(|| place.to_string())
+}
+
+impl Call {
+    /// The time of the reply, or else that of the request.
+    fn at(&self) -> Duration {
+        self.reply.as_ref().map_or(self.sent, |(at, _)| *at)
+    }
+
+    fn step(&self) -> WitnessedStep {
+        let Self { client, group, server, method, .. } = *self;
+        let name = match group {
+            STORE => "the store".to_owned(),
+            _ => format!("server {server} of group {group}"),
+        };
+        let request = in_brief(Value::new(&self.request));
+        let end = match &self.reply {
+            Some((at, reply)) => {
+                format!("{name} answered {} at {}", in_brief(Value::new(reply)), seconds(*at))
+            }
+            None => format!("{name} has not answered"),
+        };
+        let text =
+            format!("at {}, client {client} sent {method} {request}; {end}", seconds(self.sent));
+        WitnessedStep { server, at: self.at(), text, source: source(self.place) }
+    }
+}
+
+impl Record {
+    /// The last call that has brought configuration `number` to the store.
+    pub(super) fn publication(&self, number: u64) -> Vec<WitnessedStep> {
+        Vec::from_iter(self.stored.get(&number).map(Call::step))
+    }
+
+    /// The last calls of a controller to the store, up to the time `until`.
+    pub(super) fn store_calls(&self, client: usize, until: Duration) -> Vec<WitnessedStep> {
+        const CALLS_MAX: usize = 4;
+        let step = |call: &Call| {
+            let mut step = call.step();
+            if call.reply.is_some() && !call.is_delivered {
+                step.text += ", but that reply was lost";
+            }
+            step
+        };
+        let calls = self.calls_of(client).filter(|it| it.group == STORE && it.sent < until);
+        let mut steps: Vec<_> = calls.rev().take(CALLS_MAX).map(step).collect();
+        steps.reverse();
+        steps
+    }
+
+    /// Explains a history that is not linearizable at the operation `blocked`, if a group has answered that
+    /// operation, or an earlier put of its key, after it had given the shard away.
+    pub(super) fn explain_history(
+        &self,
+        violation: &Violation,
+        operations: &[Operation],
+        blocked: &Operation,
+    ) -> Option<Explained> {
+        let is_earlier_put =
+            |it: &&Operation| it.key == blocked.key && it.outcome() == Some(PutOutcome::Done);
+        let mut suspects = [blocked].into_iter().chain(operations.iter().filter(is_earlier_put));
+        suspects.find_map(|operation| self.explain_answer(violation, operation))
+    }
+
+    fn explain_answer(&self, violation: &Violation, operation: &Operation) -> Option<Explained> {
+        let mut answers = self.foreign_answers.iter();
+        let call = &answers
+            .find(|it| it.call.client == operation.client && it.called == operation.call)?
+            .call;
+        let shard = shard_of(&operation.key);
+        let first = self.configs.iter().rposition(|(at, _)| *at <= call.at())?;
+        let mut current =
+            self.configs[first..].iter().take_while(|(at, _)| *at < call.at() + QUERY_LAG);
+        if current.any(|(_, config)| config.owners[shard] == call.group) {
+            return None;
+        }
+        let config = &self.configs[first].1;
+        let expected = format!(
+            "group {} to refuse {} of client {}: configuration {} gives its shard to group {}",
+            call.group,
+            operation.request.describe(&operation.key),
+            operation.client,
+            config.number,
+            config.owners[shard]
+        );
+        let seen = format!("it answered at {}, and {}", seconds(call.at()), violation.seen);
+        Some(self.explain_state(
+            Violation::new(Breach::FORMER_OWNER_ANSWERS, expected, seen),
+            shard,
+            call,
+        ))
+    }
+
+    /// Explains a controller that does not return, although a leader or the store still answers it.
+    pub(super) fn explain_loop(&self, hangs: &Violation) -> Option<Explained> {
+        let is_answered = |call: &&Call| call.is_delivered && call.is_answered_by_leader();
+        let calls = self.calls_of(hangs.waiting_client()?);
+        let recent: Vec<_> = calls.filter(|call| now() < call.sent + RECENTLY).collect();
+        // A controller that waits for a group may also poll the store.
+        let group = recent.iter().map(|call| call.group).max()?;
+        let last = recent.into_iter().filter(|call| call.group == group).rfind(is_answered)?;
+        let violation = hangs.clone().seen_as(Breach::CONTROLLER_LOOPS);
+        Some(Explained { violation: violation.after_steps(vec![last.step()]), group })
+    }
+
+    /// Explains a get or put that does not end, although its clerk still sends requests.
+    pub(super) fn explain_wait(
+        &self,
+        hangs: &Violation,
+        operation: &Operation,
+    ) -> Option<Explained> {
+        let Operation { client, ref key, .. } = *operation;
+        let owner = self.owner_of(key)?;
+        let is_recent = |call: &&Call| call.group != STORE && now() < call.sent + RECENTLY;
+        let recent: Vec<_> = self.calls_of(client).filter(is_recent).collect();
+        let last = recent.last()?;
+        if recent.iter().all(|call| call.group != owner) {
+            let mut step = last.step();
+            step.text += &format!("; the shard belongs to group {owner}");
+            let violation = hangs.clone().seen_as(Breach::ASKS_FORMER_OWNER);
+            return Some(Explained {
+                violation: violation.after_steps(vec![step]),
+                group: last.group,
+            });
+        }
+        let refusal =
+            recent.iter().rfind(|call| call.group == owner && call.is_answered_by_leader())?;
+        if !refusal.outcome()?.contains("WrongGroup") {
+            return None;
+        }
+        Some(self.explain_state(
+            hangs.clone().seen_as(Breach::OWNER_REFUSES),
+            shard_of(key),
+            refusal,
+        ))
+    }
+
+    /// Adds the last steps that can have changed the state of `shard` at the server that answered `call`.
+    fn explain_state(&self, violation: Violation, shard: usize, call: &Call) -> Explained {
+        let Call { group, server, .. } = *call;
+        let moves = self.moves.get(&(shard, group)).into_iter().flatten();
+        let last_move = moves.rev().find(|it| it.at() <= call.at());
+        let restores = self.restores.get(&(group, server)).into_iter().flatten();
+        let is_later = |at: Duration| at <= call.at() && last_move.is_none_or(|it| it.at() < at);
+        let restore = restores.rev().find(|(at, _)| is_later(*at)).map(|&(at, place)| {
+            let text =
+                format!("at {}, server {server} of group {group} restored a snapshot", seconds(at));
+            WitnessedStep { server, at, text, source: source(place) }
+        });
+        let cause = restore.as_ref().map(|_| "M9");
+        // The report quotes the last step first.
+        let steps = [call.step()].into_iter().chain(last_move.map(Call::step)).chain(restore);
+        Explained {
+            violation: violation.likely_caused_by(cause).after_steps(steps.collect()),
+            group,
+        }
+    }
+}

@@ -1,0 +1,227 @@
+//! Targeted tests in which clients lag behind the configuration, or run ahead of a move.
+
+use std::time::Duration;
+
+use lab_cluster::{Lab, Pending, VersionedClient, discard};
+use lab_rules::k_service::marker;
+use labapi::GroupId;
+use labrpc_host::{Delay, Direction, Hold};
+
+use super::controller::Change;
+use super::driver::{Driver, FIRST};
+use super::keys::one_per_shard;
+use super::links::STORE;
+use super::service::{LIMIT, Setup};
+
+const SNAPSHOT_ABOVE: usize = 1000;
+const WITH_SNAPSHOTS: Setup = Setup::RELIABLE.with_snapshots(SNAPSHOT_ABOVE);
+
+/// Clients that will send a get or a put to the former owner of a key, whether or not their clerks keep
+/// the configuration between two operations.
+#[derive(Default)]
+struct StaleClients {
+    /// Clients that have read their key, and will call next. Each has the version of its put, if it has one.
+    idle: Vec<(VersionedClient, String, Option<u64>)>,
+    /// Operations that have begun, and whose messages are held.
+    delayed: Vec<Pending<VersionedClient>>,
+    holds: Vec<Hold>,
+}
+
+fn operate(client: &mut VersionedClient, key: &str, version: Option<u64>) {
+    match version {
+        Some(version) => _ = client.put(key, &marker(client.number() as u32, 0), version),
+        None => drop(client.get(key)),
+    }
+}
+
+impl StaleClients {
+    /// Prepares clients for the first and the last key that `change` will move.
+    fn before(driver: &Driver, change: Change) -> Self {
+        let mut clients = Self::default();
+        let moved = driver.keys_moved_by(change);
+        for key in [moved.first(), moved.last()].into_iter().flatten() {
+            for writes in [false, true] {
+                let mut idle = driver.client();
+                let version = Some(idle.version(key)).filter(|_| writes);
+                clients.idle.push((idle, key.clone(), version));
+
+                // The store answers at once, and the clerk gets that answer late.
+                let delayed = driver.client();
+                clients.holds.push(driver.hold(delayed.number(), |group, message| {
+                    group != STORE || message.direction() == Direction::Reply
+                }));
+                let key = key.clone();
+                clients.delayed.push(driver.begin(delayed, move |it| operate(it, &key, version)));
+            }
+        }
+        driver.sleep_ms(50);
+        clients
+    }
+
+    /// Lets all clients go on, and checks their answers.
+    fn finish(self, driver: &mut Driver) {
+        driver.tell("clients go on that know only the previous configuration");
+        for (mut client, key, version) in self.idle {
+            operate(&mut client, &key, version);
+        }
+        drop(self.holds);
+        driver.finish(self.delayed);
+        driver.read_all();
+    }
+}
+
+/// Runs `scenario` with a key in each shard, and a second group that has not joined yet.
+pub(super) fn with_two_groups(
+    lab: &Lab,
+    setup: Setup,
+    scenario: impl FnOnce(&mut Driver, GroupId),
+) {
+    lab.lift_time_limits();
+    Driver::run(lab, setup, one_per_shard(), |driver| {
+        let second = driver.add_group();
+        scenario(driver, second);
+    });
+}
+
+/// Goal: a group that has given a shard away serves it no more, even if it has left and keeps running.
+pub(super) fn former_owner(lab: &Lab) {
+    with_two_groups(lab, Setup::RELIABLE, |driver, second| {
+        for change in [Change::Join(second), Change::Leave(FIRST), Change::Join(FIRST)] {
+            let stale = StaleClients::before(driver, change);
+            driver.controller.change(change);
+            driver.write_all();
+            stale.finish(driver);
+        }
+    });
+}
+
+/// Goal: after a restart from a snapshot, each group serves the shards that it had, and no others.
+pub(super) fn restored_owners(lab: &Lab) {
+    with_two_groups(lab, WITH_SNAPSHOTS, |driver, second| {
+        for change in [Change::Join(second), Change::Leave(FIRST), Change::Join(FIRST)] {
+            let stale = StaleClients::before(driver, change);
+            driver.controller.change(change);
+            driver.force_snapshots(SNAPSHOT_ABOVE);
+            [FIRST, second].into_iter().for_each(|group| driver.restart(group));
+            driver.write_all();
+            stale.finish(driver);
+        }
+    });
+}
+
+/// Goal: the same for a server that has missed a change, and has learned of it from its leader's snapshot.
+/// gob leaves out zero values, so a careless `Restore` keeps the old owners.
+pub(super) fn installed_owners(lab: &Lab) {
+    with_two_groups(lab, WITH_SNAPSHOTS, |driver, second| {
+        for change in [Change::Join(second), Change::Join(driver.add_group())] {
+            let stale = StaleClients::before(driver, change);
+            let absent = [FIRST, second].map(|id| {
+                let group = driver.group(id);
+                let away = (group.leader() + 1) % group.len();
+                group.divide(&[&[away], &group.all_but(away)]);
+                driver.tell(format!("{} is cut off", group.name(away)));
+                (id, away)
+            });
+            driver.controller.change(change);
+            driver.force_snapshots(SNAPSHOT_ABOVE);
+            absent.into_iter().for_each(|(id, away)| make_leader(driver, id, away));
+            driver.write_all();
+            stale.finish(driver);
+        }
+    });
+}
+
+/// Lets `server`, which may be cut off, replace its leader: it gets an entry that the third server lacks.
+fn make_leader(driver: &mut Driver, id: GroupId, server: usize) {
+    let group = driver.group(id);
+    let leader = group.leader_among(&group.all_but(server));
+    let voter = group.all().find(|it| ![server, leader].contains(it)).expect("there are three");
+    group.divide(&[&[leader, server], &[voter]]);
+    driver.write(&driver.keys_of(&[id]).swap_remove(0), 0);
+    group.divide(&[&[server, voter], &[leader]]);
+    let winner = group.leader_among(&[server, voter]);
+    driver.tell(format!("{} leads", group.name(winner)));
+    group.connect_all();
+    driver.sleep_ms(500); // The former leader learns of that.
+}
+
+/// Goal: a clerk finds the new owner if the old one has left, and never answers again.
+pub(super) fn departed_group(lab: &Lab) {
+    with_two_groups(lab, Setup::RELIABLE, |driver, second| {
+        driver.controller.change(Change::Join(second));
+        let stale = StaleClients::before(driver, Change::Leave(second));
+        driver.remove(&driver.controller, &[second]);
+        stale.finish(driver);
+    });
+}
+
+/// Goal: a put that has taken effect is not reported as refused, although its reply is lost and its next try
+/// reaches a new owner. The old owner first refuses that try, and in the second round it is gone.
+pub(super) fn moved_before_reply(lab: &Lab) {
+    with_two_groups(lab, Setup::RELIABLE, |driver, second| {
+        // A clerk that first asks a follower of the new owner counts its next request as a retry anyway.
+        if driver.group(FIRST).leader() != 0 {
+            make_leader(driver, FIRST, 0);
+        }
+        for is_gone in [false, true] {
+            driver.controller.change(Change::Join(second));
+            let key = driver.keys_of(&[second]).swap_remove(0);
+            let mut client = driver.client();
+            client.get(&driver.keys_of(&[FIRST])[0]);
+            let version = client.version(&key);
+            let owner = driver.group(second);
+            let leader = owner.name(owner.leader()).to_owned();
+            let replies = driver.hold(client.number(), move |_, message| {
+                message.direction() == Direction::Reply && message.called() == leader
+            });
+            let put = driver.begin(client, move |it| operate(it, &key, Some(version)));
+            driver.reached(replies.wait(1, LIMIT), "the leader's reply to a put");
+
+            driver.controller.change(Change::Leave(second));
+            if is_gone {
+                driver.crash(second);
+            }
+            driver.tell(format!("the reply to the put of client {} is lost", put.client));
+            discard(replies);
+            driver.join(&put);
+            driver.read_all();
+        }
+    });
+}
+
+/// Goal: a clerk waits for a shard however long its move takes, and returns no `ErrWrongGroup`.
+pub(super) fn slow_move(lab: &Lab) {
+    const WAIT_MS: u64 = 30_000;
+    with_two_groups(lab, Setup::RELIABLE, |driver, second| {
+        let change = Change::Join(second);
+        let moved = driver.keys_moved_by(change);
+        let versions: Vec<_> = moved.iter().map(|key| driver.clerk.version(key)).collect();
+        let installs = driver.hold(driver.controller.number, move |group, _| group == second);
+        let join = driver.controller.begin(move |it| _ = it.try_change(change));
+        driver.reached(installs.wait(1, LIMIT), "a request to the new group");
+        driver.tell(format!("the controller's requests to group {second} are held for 30 s"));
+
+        // A clerk that never sleeps would fill the log of the old owner.
+        let slow = Delay::uniform(Duration::from_millis(40), Duration::from_millis(60));
+        let mut clients = Vec::new();
+        // The test cannot tell which shard is frozen first.
+        for (key, version) in moved.into_iter().zip(versions) {
+            for version in [None, Some(version)] {
+                let client = driver.client();
+                let name = format!("client {}", client.number());
+                let old = driver.group(FIRST);
+                old.all().for_each(|server| driver.set_latency(&name, old.name(server), slow));
+                let key = key.clone();
+                clients.push(driver.begin(client, move |it| operate(it, &key, version)));
+            }
+        }
+        driver.sleep_ms(WAIT_MS);
+        drop(installs);
+        driver.join(&join);
+        // The controller may have given up, and left the change to its successor.
+        driver.recover();
+        driver.controller.check_published();
+        driver.finish(clients);
+        driver.read_all();
+    });
+}
