@@ -151,11 +151,16 @@ impl Network {
 
     /// Sets how long messages from `source` to `destination` travel, instead of the network's
     /// latency. Both are names of servers, or senders of messages. A server keeps its links when it
-    /// restarts.
-    pub fn set_link_latency(&self, source: &str, destination: &str, latency: Delay) {
+    /// restarts. With `None`, the link has the network's latency again.
+    pub fn set_link_latency(
+        &self,
+        source: &str,
+        destination: &str,
+        latency: impl Into<Option<Delay>>,
+    ) {
         self.set(|State { registry, faults, .. }| {
             let link = (registry.party(source), registry.party(destination));
-            faults.links.entry(link).or_default().latency = Some(latency);
+            faults.links.entry(link).or_default().latency = latency.into();
         });
     }
 
