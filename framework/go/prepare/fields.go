@@ -22,6 +22,7 @@ const (
 // serverFields has the fields of Raft and of the service, and those of the structs in them.
 type serverFields struct {
 	*solution
+	// The owner of each field, and of each named type, that a server's state has.
 	owners map[types.Object]fieldOwner
 }
 
@@ -58,6 +59,7 @@ func (f *serverFields) add(t types.Type, server int, seen map[types.Type]bool) {
 			return
 		}
 		name = declared.Obj().Name()
+		f.owners[declared.Obj()] = fieldOwner{server, name}
 	}
 	switch under := t.Underlying().(type) {
 	case *types.Struct:
@@ -141,7 +143,14 @@ func (f *serverFields) ownerOf(path ast.Expr) (fieldOwner, bool) {
 	case *ast.SliceExpr:
 		return f.ownerOf(path.X)
 	case *ast.StarExpr:
-		return f.ownerOf(path.X)
+		if owner, found := f.ownerOf(path.X); found {
+			return owner, true
+		}
+		// An assignment such as `*shard = Shard{}` writes all fields of a part of the state.
+		if target := f.info.TypeOf(path); target != nil && named(target) != nil {
+			owner, found := f.owners[named(target).Obj()]
+			return owner, found
+		}
 	case *ast.ParenExpr:
 		return f.ownerOf(path.X)
 	}
