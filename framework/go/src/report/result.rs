@@ -111,10 +111,11 @@ fn print_skipped(tally: &Tally, edition: Edition) {
             let is_skipped = |other: &Test| reason(tally, other) == Some(why);
             let same_package =
                 || tests.iter().filter(|other| package_of(other) == package_of(test));
+            let count = same_package().filter(|other| is_skipped(other)).count();
             let name = if tests.iter().all(is_skipped) {
                 test.part.to_owned()
-            } else if same_package().count() > NAMES_MAX && same_package().all(is_skipped) {
-                format!("{} tests of {}", same_package().count(), test.part)
+            } else if count > NAMES_MAX && same_package().count() < count + NAMES_MAX {
+                format!("{count} tests of {}", test.part)
             } else {
                 edition.label(test)
             };
