@@ -150,7 +150,7 @@ function drawOwners({configs, arrivals, path}, end) {
   const WIDTH = 660, LEFT = 66, TOP = 16, PADDING = 6;
   const earlier = configs.filter(config => config.at <= end);
   const groups = [...new Set(earlier.flatMap(config => config.owners))].filter(Boolean).sort((a, b) => a - b);
-  const row = groups.length < 4 ? 4 : 2.8, band = 9 * row + 2 * PADDING, height = TOP + groups.length * (band + 4) + 14;
+  const row = groups.length < 4 ? 4 : 2.8, band = (configs[0].owners.length - 1) * row + 2 * PADDING, height = TOP + groups.length * (band + 4) + 14;
   /** @type {(at: number) => number} */
   const x = at => LEFT + (WIDTH - LEFT - 8) * at / Math.max(1, end);
   /** @type {(group: number) => number} */
