@@ -80,7 +80,7 @@ func (s *solution) addUnwrittenService(v *service, parts map[string]string) {
 	case shardctrler1:
 		require(!s.ignoresLastParam(s.controllerMethod("InitConfig")), "5A", "`InitConfig` does not use its configuration")
 		require(!s.ignoresLastParam(s.controllerMethod("ChangeConfigTo")), "moves", "`ChangeConfigTo` does not use its configuration")
-		require(s.callsAnything(s.controllerMethod("InitController")), "5B", "`InitController` does nothing")
+		require(s.usesReceiver(s.controllerMethod("InitController")), "5B", "`InitController` does nothing")
 	case shardkv1:
 		require(usesFunction("Query"), "groups", "the clerk never calls `Query`")
 	}
@@ -125,15 +125,9 @@ func (s *solution) usesMakeEnd(v *service) bool {
 	return ofField > 1 || ofParam > ofField
 }
 
-// callsAnything reports whether a function exists, and makes a call other than a print.
-func (s *solution) callsAnything(function *types.Func) bool {
-	if function == nil {
-		return false
-	}
-	_, decl := s.declaration(function)
-	return decl == nil || slices.ContainsFunc(decl.Body.List, func(statement ast.Stmt) bool {
-		return !s.printsText(statement) && source.All[*ast.CallExpr](statement) != nil
-	})
+// usesReceiver reports whether a method exists, and works with its receiver.
+func (s *solution) usesReceiver(function *types.Func) bool {
+	return function != nil && s.worksWith(function, function.Type().(*types.Signature).Recv())
 }
 
 func (s *solution) ignoresLastParam(function *types.Func) bool {

@@ -7,8 +7,8 @@ use clap::Parser;
 
 /// Tests an unchanged Go solution of MIT's lab in deterministic simulation.
 ///
-/// It tests Raft of the editions 2017 to 2026, kvsrv1 with its lock, rsm and kvraft1, and the older kvraft,
-/// shardctrler and shardkv. It does not test shardkv1. It needs Go 1.22 to 1.27, and never writes into FOLDER.
+/// It tests Raft of the editions 2017 to 2026, kvsrv1 with its lock, rsm, kvraft1 and shardkv1, and the older
+/// kvraft, shardctrler and shardkv. It needs Go 1.22 to 1.27, and never writes into FOLDER.
 /// docs/go.md has the details.
 #[derive(Debug, Parser)]
 #[command(override_usage = "./grade.sh go [OPTIONS] <FOLDER> [TESTS]...", verbatim_doc_comment, after_help = EXIT_CODES)]
@@ -16,7 +16,7 @@ pub(crate) struct Cli {
     /// Your copy of the course, or its folder `src`
     pub(crate) folder: PathBuf,
 
-    /// Packages such as raft, MIT's tests such as TestRejoin3B, or this lab's parts and tests: 1A is kvsrv1, 1B its lock, 2A to 2D Raft, 3S rsm, 3A and 3B kvraft1 or kvraft, 4A shardctrler, and 4B and 4C shardkv. Each lab also has the parts X and R, such as 2X
+    /// Packages such as raft, MIT's tests such as TestRejoin3B, or this lab's parts and tests: 1A is kvsrv1, 1B its lock, 2A to 2D Raft, 3S rsm, 3A and 3B kvraft1 or kvraft, 4A shardctrler, 4B and 4C shardkv, and 5A to 5C shardkv1. Each lab also has the parts X and R, such as 2X
     #[arg(value_name = "TESTS")]
     pub(crate) tests: Vec<String>,
 

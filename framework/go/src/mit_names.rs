@@ -100,6 +100,7 @@ mod tests {
             (2024, "4A::moves", "TestBasic"),
             (2025, "3S::basic", "TestBasic4A"),
             (2025, "3A::basic", "TestBasic4B"),
+            (2026, "5C::concurrent_reliable", "TestConcurrentReliable5C"),
             (2026, "3B::rsm_snapshot", "TestSnapshot4C"),
             (2026, "1B::one_locker_lost_messages", "TestOneClientUnreliable"),
         ] {
@@ -109,8 +110,7 @@ mod tests {
 
     #[test]
     fn a_test_that_the_edition_lacks_has_none() {
-        for (year, test) in [(2020, "3A::speed"), (2020, "2D::snapshot_basic"), (2025, "4A::moves")]
-        {
+        for (year, test) in [(2020, "3A::speed"), (2020, "2D::snapshot_basic")] {
             assert_eq!(name(year, test), None, "{test}");
         }
         assert_eq!(name(2023, "2X::one_vote"), None);
@@ -119,7 +119,8 @@ mod tests {
     #[test]
     fn each_exception_is_about_some_test() {
         for (own, _) in DIFFERENT {
-            assert!(Edition(2025).tests().iter().any(|test| test.name.starts_with(own)), "{own}");
+            let mut tests = Edition(2024).tests().iter().chain(Edition(2025).tests());
+            assert!(tests.any(|test| test.name.starts_with(own)), "{own}");
         }
     }
 }

@@ -96,6 +96,23 @@ const SHARDKV1_HINTS: &[(&str, &str)] = &[
     ),
 ];
 
+/// The rules whose usual text is about groups that fetch their configurations and shards themselves.
+const SHARDKV1_RULES: &[(&str, &str)] = &[
+    ("G1", "each number has one configuration, and a controller without a rival makes its change"),
+    ("G3", "a query returns the latest configuration"),
+    ("M8", "a new controller finishes the moves that another one has begun"),
+    (
+        "M9",
+        "a snapshot holds the keys, the state and the `Num` of each shard, and replaces all state",
+    ),
+];
+
+/// The text of rule `id` for this package, if it is not the usual one.
+pub(super) fn rule_in_go(id: &str, package: Package) -> Option<&'static str> {
+    let own = SHARDKV1_RULES.iter().find(|(known, _)| *known == id);
+    own.filter(|_| package == Package::ShardKv1).map(|(_, text)| *text)
+}
+
 /// The text of `hint` for this package of a Go solution.
 pub(super) fn in_go(hint: &Hint, package: Package) -> &str {
     let lists: &[&[_]] = match package {

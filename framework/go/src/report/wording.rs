@@ -119,6 +119,11 @@ impl Wording<'_> {
         if let Some(hint) = &mut failure.hint {
             hint.words = advice::in_go(hint, self.package).to_owned();
         }
+        for rule in failure.broken.iter_mut().chain(&mut failure.guesses) {
+            if let Some(text) = advice::rule_in_go(&rule.id, self.package) {
+                text.clone_into(&mut rule.text);
+            }
+        }
         failure.change_sentences(|text| *text = self.text(text));
         // The message and the frames of a panic are the user's own text, so restore them.
         if original.panicked_at.is_some() {

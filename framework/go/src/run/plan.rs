@@ -82,14 +82,14 @@ pub(crate) fn unwritten_part(test: &Test, solution: &Description) -> Option<Skip
             &["2A", "2B", "2C", "4B", "moves", "4A"]
         }
         Package::ShardKv => &["2A", "2B", "2C", "4B", "moves"],
-        Package::ShardKv1 if test.name == "5A::init_query" => &["1A", "5A"],
+        Package::ShardKv1 if test.name == "5A::init_query" => &["2A", "1A", "5A"],
         Package::ShardKv1 if test.name == "5A::static_one_shard_group" => {
-            &["1A", "2A", "2B", "3S", "5A", "groups"]
+            &["2A", "2B", "1A", "3S", "5A", "groups"]
         }
         Package::ShardKv1 if test.needs.contains(&Capability::ControllerRecovery) => {
-            &["1A", "2A", "2B", "2C", "3S", "5A", "groups", "moves", "5B"]
+            &["2A", "2B", "1A", "2C", "3S", "5A", "groups", "moves", "5B"]
         }
-        Package::ShardKv1 => &["1A", "2A", "2B", "2C", "3S", "5A", "groups", "moves"],
+        Package::ShardKv1 => &["2A", "2B", "1A", "2C", "3S", "5A", "groups", "moves"],
     };
     unwritten(needed, solution)
 }

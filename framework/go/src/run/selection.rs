@@ -166,6 +166,8 @@ mod tests {
             "2C::persist1 4B::concurrent1"
         );
         assert_eq!(selected(2024, "TestConcurrent3_5B"), "4B::concurrent3");
+        assert_eq!(selected(2024, "TestJoinLeave5B"), "4B::join_leave");
+        assert_eq!(selected(2025, "TestJoinLeave5B"), "5B::join_leave");
     }
 
     #[test]
@@ -196,6 +198,8 @@ mod tests {
         assert_eq!(packages(2023, "kvraft"), [Package::KvRaft]);
         assert_eq!(packages(2025, "kvraft"), [Package::KvRaft1]);
         assert_eq!(packages(2025, "raft1/ kvraft1/rsm"), [Package::Raft, Package::Rsm]);
+        assert_eq!(packages(2024, "shardkv1"), [Package::ShardKv]);
+        assert_eq!(packages(2025, "shardkv"), [Package::ShardKv1]);
         assert_eq!(packages(2023, "rsm"), []);
         assert!(selected(2025, "rsm").ends_with("3R::rsm_faults_with_snapshots"));
     }
@@ -205,8 +209,8 @@ mod tests {
         let notes = |year, words| with(year, words, |it| it.other_meanings());
         assert_eq!(notes(2025, "3a 3A::basic"), ["3A tests kvraft1 here; for your 3A, write 2A"]);
         assert_eq!(notes(2025, "3C"), ["for your 3C, write 2C"]);
-        assert_eq!(notes(2026, "4A"), ["4A tests shardctrler here; for your 4A, write 3S"]);
-        assert_eq!(notes(2025, "2A 3S 3X rsm TestBasic4A"), [""; 0]);
+        assert_eq!(notes(2026, "4A"), ["for your 4A, write 3S"]);
+        assert_eq!(notes(2025, "2A 3S 3X 5A rsm TestBasic4A"), [""; 0]);
         assert_eq!(notes(2023, "3A 4B"), [""; 0]);
     }
 }

@@ -160,12 +160,11 @@ fn edition_2026_has_other_packages_and_no_kill() {
         // Only this edition's labrpc accepts a value for a pointer.
         .edit("RequestVote\", &args", "RequestVote\", args")
         .edit(") Kill()", ") unused()")
-        .run("2A persist1 snapshot_install_crash kill_ends_threads shardkv1")
+        .run("2A persist1 snapshot_install_crash kill_ends_threads")
         .passes()
         .says("the edition of 2026")
         .says("2C    3C")
-        .says("skipped 2X::kill_ends_threads")
-        .says("because the sharded service of this edition has another design");
+        .says("skipped 2X::kill_ends_threads");
 }
 
 #[test]

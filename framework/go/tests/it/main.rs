@@ -12,6 +12,7 @@ mod lab4;
 mod present;
 mod replay;
 mod reports;
+mod shardkv1;
 mod solution;
 mod state;
 mod summary;

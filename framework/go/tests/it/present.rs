@@ -11,11 +11,15 @@ type rsmSrv struct { config *tester.Config }
 func makeRsmSrv() { labgob.Register(Op{}); labgob.Register(Null{}) }
 "#;
 
-/// The solution in the course's layout since 2025: the tester has the Persister, and Raft is an interface.
 fn edition_2025() -> Solution {
+    in_layout_of_2025(Solution::present())
+}
+
+/// The solution in the course's layout since 2025: the tester has the Persister, and Raft is an interface.
+pub(crate) fn in_layout_of_2025(solution: Solution) -> Solution {
     let api = "package raftapi\ntype Raft interface {
         Start(interface{}) (int, int, bool); GetState() (int, bool); Snapshot(int, []byte); Kill() }";
-    Solution::present()
+    solution
         .with("kvraft1/rsm/server.go", TESTER)
         .edit_in("tester1/", "type Persister struct{}", "")
         .moved("raft/persister.go", "tester1/persister.go")
@@ -36,7 +40,7 @@ fn edition_2025() -> Solution {
             "\"6.5840/raft\"",
             "\"6.5840/raft1\"; \"6.5840/raftapi\"; \"6.5840/tester1\"",
         )
-        .edit_in("kvraft1/", "\"6.5840/raft\"", "")
+        .edit("\"6.5840/raft\"", "")
         .edit("raft.Persister", "tester.Persister")
         .edit("raft.ApplyMsg", "raftapi.ApplyMsg")
         .edit("*raft.Raft", "raftapi.Raft")

@@ -50,6 +50,11 @@ impl Solution {
         Self::from_folders(&["raft/", "kvraft1/", "kvsrv1/rpc/", "kvtest1/", "tester1/"])
     }
 
+    /// The same with `kvsrv1` and `shardkv1`.
+    pub(crate) fn sharded() -> Self {
+        Self::from_folders(&["raft/", "kvraft1/", "kvsrv1/", "kvtest1/", "tester1/", "shardkv1/"])
+    }
+
     fn from_folders(folders: &[&str]) -> Self {
         let prefixes = [folders, &["go.mod", "labgob/", "labrpc/"]].concat();
         let mut files = read_all(&Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/fixtures/src"));

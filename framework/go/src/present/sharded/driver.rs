@@ -75,6 +75,12 @@ impl Driver {
         self.check_history();
     }
 
+    /// Goes on with a clerk that knows only the latest configuration. With an older one, it might find a
+    /// shard that a controller has moved to the wrong group.
+    pub(super) fn replace_clerk(&mut self) {
+        self.clerk = self.client();
+    }
+
     /// The keys whose shards these groups own in the latest configuration.
     pub(super) fn keys_of(&self, groups: &[GroupId]) -> Vec<String> {
         let owners = self.config().owners;

@@ -167,21 +167,20 @@ impl Record {
     /// Adds the last steps that can have changed the state of `shard` at the server that answered `call`.
     fn explain_state(&self, violation: Violation, shard: usize, call: &Call) -> Explained {
         let Call { group, server, .. } = *call;
-        let moves = self.moves.get(&(shard, group)).into_iter().flatten();
-        let last_move = moves.rev().find(|it| it.at() <= call.at());
-        let restores = self.restores.get(&(group, server)).into_iter().flatten();
-        let is_later = |at: Duration| at <= call.at() && last_move.is_none_or(|it| it.at() < at);
-        let restore = restores.rev().find(|(at, _)| is_later(*at)).map(|&(at, place)| {
+        let mut moves = self.moves.get(&(shard, group)).into_iter().flatten();
+        let last_move = moves.rfind(|it| it.at() <= call.at()).map(Call::step);
+        let mut restores = self.restores.get(&(group, server)).into_iter().flatten();
+        let restore = restores.rfind(|(at, _)| *at <= call.at()).map(|&(at, place)| {
             let text =
                 format!("at {}, server {server} of group {group} restored a snapshot", seconds(at));
             WitnessedStep { server, at, text, source: source(place) }
         });
-        let cause = restore.as_ref().map(|_| "M9");
-        // The report quotes the last step first.
-        let steps = [call.step()].into_iter().chain(last_move.map(Call::step)).chain(restore);
-        Explained {
-            violation: violation.likely_caused_by(cause).after_steps(steps.collect()),
-            group,
-        }
+        let is_restore_last = restore.as_ref().map(|it| it.at) > last_move.as_ref().map(|it| it.at);
+        let mut steps: Vec<_> = last_move.into_iter().chain(restore).collect();
+        // A report quotes the last step of this list first.
+        steps.sort_by_key(|step| step.at);
+        steps.insert(0, call.step());
+        let violation = violation.likely_caused_by(is_restore_last.then_some("M9"));
+        Explained { violation: violation.after_steps(steps), group }
     }
 }

@@ -24,6 +24,12 @@ mod tests {
     use super::*;
 
     #[test]
+    fn mits_sixty_keys_have_one_for_each_shard() {
+        let sixty = crate::present::store::keys(60);
+        assert!(one_per_shard().iter().all(|key| sixty.contains(key)));
+    }
+
+    #[test]
     fn the_hash_is_fnv_1a() {
         // The test vectors of the FNV reference.
         for (key, hash) in [("", 0x811c_9dc5), ("a", 0xe40c_292c), ("foobar", 0xbf9c_f968)] {

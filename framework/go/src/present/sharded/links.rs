@@ -1,12 +1,14 @@
 //! The names of the servers, and the ends through which a client calls them.
 
 use std::collections::BTreeMap;
+use std::panic::Location;
 use std::sync::Arc;
+use std::time::Duration;
 
 use lab_cluster::{Group, GroupKind};
 use labapi::{Directory, GroupId};
-use labrpc::ClientEnd;
-use labrpc_host::Network;
+use labrpc::{ClientEnd, MethodName, Transport};
+use labrpc_host::{Delay, Network};
 use labrt_host::Machine;
 use parking_lot::{Mutex, RwLock};
 
@@ -49,6 +51,8 @@ pub(super) struct Links {
     machine: Machine,
     roster: Roster,
     state: Mutex<State>,
+    /// The requests of a clerk's current operation. `None` for a controller.
+    request_count: Arc<Mutex<Option<u32>>>,
 }
 
 #[derive(Default)]
@@ -60,15 +64,18 @@ struct State {
 
 impl Links {
     pub(super) fn new(network: &Network, machine: &Machine, roster: &Roster) -> Arc<Self> {
-        let links = Self {
+        Arc::new(Self {
             network: network.clone(),
             machine: machine.clone(),
             roster: roster.clone(),
             state: Mutex::default(),
-        };
-        // The network knows a client's name only from its first end.
-        links.make_end(&name_in_config(STORE, 0));
-        Arc::new(links)
+            request_count: Arc::default(),
+        })
+    }
+
+    /// Notes that the client begins a get or a put. Only these can be slowed down.
+    pub(super) fn begin_operation(&self) {
+        *self.request_count.lock() = Some(0);
     }
 
     pub(super) fn disconnect(&self) {
@@ -94,10 +101,45 @@ impl Directory for Links {
         if let Some(end) = self.state.lock().ends.get(&name) {
             return end.clone();
         }
-        let end = self.network.make_end_on(&self.machine, &name, &server);
+        let end = ClientEnd::new(Arc::new(Throttled {
+            end: self.network.make_end_on(&self.machine, &name, &server),
+            network: self.network.clone(),
+            link: [self.machine.name(), server],
+            request_count: self.request_count.clone(),
+        }));
         self.state.lock().ends.insert(name.clone(), end.clone());
         let is_cut_off = self.state.lock().is_cut_off;
         self.network.enable(&name, !is_cut_off);
         end
+    }
+}
+
+/// An end that becomes slow for the rest of an operation that has sent many requests. While a shard is frozen,
+/// a clerk without pauses would otherwise put hundreds of requests into a log in each second.
+struct Throttled {
+    end: ClientEnd,
+    network: Network,
+    /// The names of the client and of the server.
+    link: [String; 2],
+    request_count: Arc<Mutex<Option<u32>>>,
+}
+
+impl Transport for Throttled {
+    fn call(
+        &self,
+        method: MethodName,
+        args: Vec<u8>,
+        place: &'static Location<'static>,
+    ) -> Option<Vec<u8>> {
+        const FAST_REQUESTS: u32 = 100;
+        // MIT's unreliable network also delays a request that long, so a clerk must allow for it.
+        const SLOW: Duration = Duration::from_millis(25);
+        if let Some(count) = &mut *self.request_count.lock() {
+            *count += 1;
+            let latency = (*count > FAST_REQUESTS).then(|| Delay::uniform(SLOW, SLOW));
+            let [client, server] = &self.link;
+            self.network.set_link_latency(client, server, latency);
+        }
+        Transport::call(&self.end, method, args, place)
     }
 }

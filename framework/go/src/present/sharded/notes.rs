@@ -16,7 +16,7 @@ use labrt_host::{Place, guest, now};
 use parking_lot::{Mutex, MutexGuard};
 
 use super::keys::{SHARD_COUNT, shard_of};
-use super::links::{Roster, STORE};
+use super::links::{Links, Roster, STORE};
 use crate::adapter::ShardConfig;
 
 /// Enough for a clerk's round over a group, or for a controller's parallel moves.
@@ -233,21 +233,25 @@ impl Notes {
 pub(super) struct NotedClerk<C> {
     pub(super) clerk: C,
     pub(super) client: usize,
+    pub(super) links: Arc<Links>,
     pub(super) notes: Notes,
 }
 
 impl<C> NotedClerk<C> {
     fn note<T>(&mut self, input: &KvInput, operate: impl FnOnce(&mut C) -> T) -> T {
         let called = now();
+        self.links.begin_operation();
         self.notes.shards.begin_operation(self.client, input);
         let result = operate(&mut self.clerk);
         self.notes.shards.end_operation(self.client);
 
         let record = &mut *self.notes.record();
+        let owner = record.owner_of(&input.key);
         let is_own = |call: &&Call| called <= call.sent && call.is_delivered && call.group != STORE;
-        let last = record.calls_of(self.client).rfind(is_own);
-        if let Some(call) = last.filter(|it| Some(it.group) != record.owner_of(&input.key)).cloned()
-        {
+        // A clerk that asks all servers at once may get a follower's reply last.
+        let is_last = |call: &&Call| Some(call.group) == owner || call.is_answered_by_leader();
+        let last = record.calls_of(self.client).filter(is_own).rfind(is_last);
+        if let Some(call) = last.filter(|call| Some(call.group) != owner).cloned() {
             record.foreign_answers.push(ForeignAnswer { called, call });
         }
         result

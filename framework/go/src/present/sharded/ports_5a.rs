@@ -9,7 +9,7 @@ use labrt_host::now;
 
 use super::controller::Change;
 use super::driver::{Driver, FIRST};
-use super::keys::{SHARD_COUNT, shard_of};
+use super::keys::{SHARD_COUNT, one_per_shard, shard_of};
 use super::service::{Service, Setup};
 use crate::present::store::keys;
 
@@ -23,17 +23,18 @@ pub(super) fn with_keys(lab: &Lab, setup: Setup, scenario: impl FnOnce(&mut Driv
     Driver::run(lab, setup, keys(KEY_COUNT), scenario);
 }
 
-/// MIT's `checkShutdownSharding`: while a group is down, none of its keys is served. Then it restarts.
+/// MIT's `checkShutdownSharding`: while a group is down, none of its shards is served. Then it restarts.
 fn check_outage(driver: &mut Driver, down: GroupId) {
     driver.crash(down);
     let begin_get = |key: &String| {
         let key = key.clone();
         driver.begin(driver.client(), move |client| drop(client.get(&key)))
     };
-    let readers: Vec<_> = driver.keys.iter().map(begin_get).collect();
+    let keys = one_per_shard();
+    let readers: Vec<_> = keys.iter().map(begin_get).collect();
     driver.sleep_ms(2000);
     let unserved = driver.keys_of(&[down]);
-    for (key, reader) in driver.keys.iter().zip(&readers) {
+    for (key, reader) in keys.iter().zip(&readers) {
         if reader.is_done() && unserved.contains(key) {
             driver.fail_by(
                 Act::Answer { client: reader.client, until: now() },

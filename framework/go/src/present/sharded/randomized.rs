@@ -108,6 +108,7 @@ impl Trial {
             stop.set();
             self.finish(driver, changes);
             driver.finish(clients);
+            driver.replace_clerk();
             driver.write_all();
 
             if driver.begin_step().is_none() {

@@ -164,7 +164,7 @@ impl Service {
         let ((client, machine), links) = self.add_linked_client(Some(Role::Clerk));
         let notes = self.notes.clone();
         self.clients.versioned((client, machine), move || {
-            Box::new(NotedClerk { clerk: Client::sharded(links), client, notes })
+            Box::new(NotedClerk { clerk: Client::sharded(links.clone()), client, links, notes })
         })
     }
 

@@ -1,11 +1,9 @@
 //! Targeted tests in which clients lag behind the configuration, or run ahead of a move.
 
-use std::time::Duration;
-
 use lab_cluster::{Lab, Pending, VersionedClient, discard};
 use lab_rules::k_service::marker;
 use labapi::GroupId;
-use labrpc_host::{Delay, Direction, Hold};
+use labrpc_host::{Direction, Hold};
 
 use super::controller::Change;
 use super::driver::{Driver, FIRST};
@@ -201,18 +199,12 @@ pub(super) fn slow_move(lab: &Lab) {
         driver.reached(installs.wait(1, LIMIT), "a request to the new group");
         driver.tell(format!("the controller's requests to group {second} are held for 30 s"));
 
-        // A clerk that never sleeps would fill the log of the old owner.
-        let slow = Delay::uniform(Duration::from_millis(40), Duration::from_millis(60));
         let mut clients = Vec::new();
         // The test cannot tell which shard is frozen first.
         for (key, version) in moved.into_iter().zip(versions) {
             for version in [None, Some(version)] {
-                let client = driver.client();
-                let name = format!("client {}", client.number());
-                let old = driver.group(FIRST);
-                old.all().for_each(|server| driver.set_latency(&name, old.name(server), slow));
                 let key = key.clone();
-                clients.push(driver.begin(client, move |it| operate(it, &key, version)));
+                clients.push(driver.begin(driver.client(), move |it| operate(it, &key, version)));
             }
         }
         driver.sleep_ms(WAIT_MS);

@@ -1,6 +1,6 @@
 //! Targeted tests in which a controller loses replies, has a rival, or goes on after it was replaced.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use lab_cluster::{Lab, Pending, drop_all};
@@ -82,13 +82,13 @@ impl Census {
 
     /// The calls at which to pause: the first and the last ones, which go to the store, and some moves.
     fn sample(&self, driver: &Driver) -> BTreeSet<usize> {
-        // A shard takes three calls, so this many in a row have each kind.
-        const MOVES: usize = 3;
-        const LAST: usize = 6;
-        let first = 1..=(self.before_moves + MOVES).min(12);
-        let last = self.count.saturating_sub(LAST) + 1..=self.count;
-        let middle = driver.random(1..=self.count);
-        first.chain(middle..middle + MOVES).chain(last).filter(|nth| *nth <= self.count).collect()
+        const ENDS: usize = 5;
+        // Six shards take three calls each. So this reaches each kind of call, whether the shards move
+        // one after the other or in phases.
+        let stride = 4.max(self.count / 6);
+        let spread = (driver.random(1..=stride)..=self.count).step_by(stride);
+        let ends = (1..=self.count).filter(|nth| *nth <= ENDS || self.count < nth + ENDS);
+        spread.chain(ends).collect()
     }
 }
 
@@ -101,6 +101,7 @@ fn check_harmless(driver: &mut Driver, old: Interrupted) {
     driver.write_all();
     old.resume(driver, any_resumption(driver));
     driver.recover();
+    driver.replace_clerk();
     driver.read_all();
 }
 
@@ -188,6 +189,7 @@ pub(super) fn rival_controllers(lab: &Lab) {
                 loser.resume(driver, resumption);
                 winner.resume(driver, Resumption::Late);
                 driver.recover();
+                driver.replace_clerk();
                 driver.write_all();
                 driver.insist_on(Change::Leave(third));
                 driver.insist_on(Change::Join(second));
@@ -197,8 +199,8 @@ pub(super) fn rival_controllers(lab: &Lab) {
     });
 }
 
-/// Goal: a controller without a rival finishes its change, although each server's first reply to each request
-/// is lost. So all its puts end as `ErrMaybe`, and each move is repeated.
+/// Goal: a controller without a rival finishes its change, although the first reply to each request is lost.
+/// So its puts end as `ErrMaybe`, and its moves are repeated.
 pub(super) fn lost_replies(lab: &Lab) {
     with_two_groups(lab, Setup::RELIABLE, |driver, second| {
         for change in [Change::Join(second), Change::Leave(FIRST), Change::Join(FIRST)] {
@@ -207,10 +209,10 @@ pub(super) fn lost_replies(lab: &Lab) {
                 message.direction() == Direction::Reply
                     && losses.lock().loses(message.called(), message.request_value().bytes())
             });
-            driver.tell("the first reply to each request of the controller is lost");
+            driver.tell("replies to the controller are lost");
             let work = driver.controller.begin(move |it| _ = it.try_change(change));
             while !work.is_done() {
-                driver.check_in_time(&work, 4 * LIMIT);
+                driver.check_in_time(&work, 2 * LIMIT);
                 driver.sleep_ms(2);
                 drop_all(&replies);
             }
@@ -221,20 +223,17 @@ pub(super) fn lost_replies(lab: &Lab) {
     });
 }
 
-/// Chooses the replies to lose.
+/// The most replies that a server loses in one change. A controller may need two in a row to arrive.
+const LOSSES_MAX: usize = 12;
+
+/// The requests whose reply was lost, by their server.
 #[derive(Default)]
-struct Losses {
-    /// The requests whose reply was lost, each with its server.
-    requests: BTreeSet<(String, Vec<u8>)>,
-    /// The servers whose last reply was lost. Their next one arrives, even if each try is a new request.
-    servers: BTreeSet<String>,
-}
+struct Losses(BTreeMap<String, BTreeSet<Vec<u8>>>);
 
 impl Losses {
     fn loses(&mut self, server: &str, request: &[u8]) -> bool {
-        !self.servers.remove(server)
-            && self.requests.insert((server.to_owned(), request.to_vec()))
-            && self.servers.insert(server.to_owned())
+        let lost = self.0.entry(server.to_owned()).or_default();
+        lost.len() < LOSSES_MAX && lost.insert(request.to_vec())
     }
 }
 
@@ -243,9 +242,9 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_server_loses_no_two_replies_in_a_row_and_none_twice() {
+    fn a_server_loses_each_reply_once_and_only_so_many() {
         let mut losses = Losses::default();
-        let lost = [b"a", b"a", b"a", b"b", b"c"].map(|request| losses.loses("s", request));
-        assert_eq!(lost, [true, false, false, true, false]);
+        assert_eq!([b"a", b"a", b"b"].map(|it| losses.loses("s", it)), [true, false, true]);
+        assert_eq!((0..100).filter(|it| losses.loses("t", &[*it])).count(), LOSSES_MAX);
     }
 }
