@@ -14,8 +14,8 @@ use crate::error::{FAILED, PASSED};
 use crate::run::package_of;
 
 const LINE_CHARS_MAX: usize = 120;
-/// If a package has more tests than this in a part, and all are skipped, they are counted instead
-/// of named.
+/// If more tests than this are skipped, and they are nearly all that a package has in a part, they are
+/// counted instead of named.
 const NAMES_MAX: usize = 4;
 
 pub(crate) fn print_result(tally: &Tally, causes: &[Cause<'_>], edition: Edition) {
