@@ -81,6 +81,7 @@ func (s *solution) namesForService(v *service) map[string]any {
 		"TesterPath":     path.Join(copyModule, testerFolder),
 		"ConfigPath":     path.Join(copyModule, configFolder),
 		"ControllerPath": path.Join(copyModule, shardctrler1.folders[0]),
+		"Clnts":          s.extraClnts(v),
 		"HasRecovery":    s.controllerMethod("InitController") != nil,
 	}
 	if v.server != nil {
@@ -88,6 +89,23 @@ func (s *solution) namesForService(v *service) map[string]any {
 		names["Service"] = s.serviceName(v)
 	}
 	return names
+}
+
+// extraClnts returns an entry for each further parameter of a constructor, through which a server can call
+// other groups: "" for a function that makes a Clnt, and "()" for a Clnt. The course's part 5D needs that
+// for transactions.
+func (s *solution) extraClnts(v *service) (suffixes []string) {
+	isClnt := func(t types.Type) bool { return named(t) != nil && named(t) == s.testerType("Clnt") }
+	params := signatureOf(v.pkg, v.kind.constructor, 0).Params()
+	for i := len(v.kind.params); i < params.Len(); i++ {
+		maker, isFunction := params.At(i).Type().Underlying().(*types.Signature)
+		if isFunction && maker.Results().Len() == 1 && isClnt(maker.Results().At(0).Type()) {
+			suffixes = append(suffixes, "")
+		} else if isClnt(params.At(i).Type()) {
+			suffixes = append(suffixes, "()")
+		}
+	}
+	return suffixes
 }
 
 func (s *solution) namesForRaft(a *api) map[string]any {

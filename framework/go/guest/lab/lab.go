@@ -92,7 +92,7 @@ func serve() {
 		labrpc.PutHandlers()
 	case callMakeShardServer:
 		setup := readSetup()
-		restoreWatcher = setup.handles[0]
+		restoreWatcher = setup.handles[1]
 		raft = MakeShardServer(setup)
 		labrpc.PutHandlers()
 	case callMakeSingleServer:

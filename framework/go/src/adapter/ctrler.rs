@@ -45,9 +45,10 @@ impl Server {
         persister: Arc<Persister>,
         snapshot_above: Option<usize>,
         group: GroupId,
+        directory: Arc<dyn Directory>,
         on_restore: impl Fn(Place) + Send + Sync + 'static,
     ) -> Self {
-        let handles = vec![Handle::Restores(Arc::new(on_restore))];
+        let handles = vec![Handle::Directory(directory), Handle::Restores(Arc::new(on_restore))];
         let setup = Setup { peers, me, snapshot_above, group, handles };
         Self::new(Call::MakeShardServer, setup, persister)
     }

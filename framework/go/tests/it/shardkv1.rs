@@ -131,6 +131,20 @@ func MakeTest(t *testing.T) { tester.MakeConfig(t, storeSize, true, nil) }
 }
 
 #[test]
+fn a_server_may_take_a_client_of_its_own() {
+    let call = r#"go func() {
+        for !make().Call("server-0-0", "KVServer.Get", &rpc.Request{}, &rpc.Reply{}) {}
+        own.Call("server-1-0", "KVServer.Get", &Request{Method: "Get"}, &Reply{})
+        println("has called")
+    }(); kv := &KVServer{}"#;
+    edit("limit int) []", "limit int, make func() *tester.Clnt, own *tester.Clnt) []")
+        .edit("kv := &KVServer{}", call)
+        .run("TestShutdown5A --replay --prints")
+        .passes()
+        .says("has called");
+}
+
+#[test]
 fn a_solution_without_recovery_gets_the_tests_of_5a() {
     let without = edit("open, _ := c.read(\"next\")\n\tc.finish(open)", "println(\"to do\")");
     without
@@ -146,6 +160,7 @@ fn a_solution_without_moves_gets_two_tests() {
     edit("if c.claim(next) {\n\t\tc.finish(next)\n\t}", "")
         .run("shardkv1")
         .exits(0)
+        .says("12 tests of 5A")
         .says("part 5A is not finished: `ChangeConfigTo` does not use its configuration")
         .says("in 2 runs");
 }

@@ -45,13 +45,13 @@ impl Roster {
     }
 }
 
-/// The ends of one client. Each is made at its first use, because groups are added during a run.
+/// The ends of one client, or of a server that calls other groups. Each is made at its first use, because groups are added during a run.
 pub(super) struct Links {
     network: Network,
     machine: Machine,
     roster: Roster,
     state: Mutex<State>,
-    /// The requests of a clerk's current operation. `None` for a controller.
+    /// The requests of a clerk's current operation. `None` for any other caller.
     request_count: Arc<Mutex<Option<u32>>>,
 }
 
@@ -97,7 +97,7 @@ impl Directory for Links {
     fn make_end(&self, server: &str) -> ClientEnd {
         // A call to an unknown name gets no reply, as in MIT's tests.
         let server = self.roster.name_in_network(server).unwrap_or_else(|| format!("`{server}`"));
-        let name = format!("{} -> {server}", self.machine.name());
+        let name = format!("{}, machine {} -> {server}", self.machine.name(), self.machine.id());
         if let Some(end) = self.state.lock().ends.get(&name) {
             return end.clone();
         }

@@ -114,13 +114,17 @@ impl Service {
     pub(super) fn add_group(&self) -> GroupId {
         let id = self.groups.lock().len() as GroupId + 1;
         let notes = self.notes.clone();
+        let network = self.network().clone();
+        let roster = self.roster.clone();
         let group = self.add_kv_group(
             Some(Label::Shards(id)),
             KvSetup { servers: GROUP_SIZE, snapshot_above: self.snapshot_above, ..KvSetup::BASIC },
             Arc::new(move |peers, me, persister, above| {
                 let notes = notes.clone();
                 let on_restore = move |place| notes.add_restore(id, me, place);
-                Arc::new(Server::shardgrp(peers, me, persister, above, id, on_restore))
+                let machine = Machine::current().expect("a server is made on its machine");
+                let links = Links::new(&network, &machine, &roster);
+                Arc::new(Server::shardgrp(peers, me, persister, above, id, links, on_restore))
             }),
         );
         self.roster.add(id, &group);
