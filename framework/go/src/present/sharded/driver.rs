@@ -1,4 +1,4 @@
-//! What every scenario begins with: a first group, a first controller, and a clerk with its keys.
+//! The start of every scenario: a first group, a first controller, and a clerk with its keys.
 
 use std::ops::Deref;
 
