@@ -137,6 +137,12 @@ impl Description {
         compiled.strip_prefix("/course/src/").filter(|file| self.files.contains_key(*file))
     }
 
+    /// The place of the last statement of `function`, as `file:line`.
+    pub(crate) fn last_line_of(&self, function: &str) -> Option<String> {
+        let own = self.statements.iter().filter(|it| it.function == function);
+        own.max_by_key(|it| it.first).map(|it| format!("{}:{}", it.file, it.first))
+    }
+
     pub(crate) fn read_source(&self, file: &str) -> Option<String> {
         self.files.get(file)?;
         Some(std::fs::read_to_string(self.root.join(file)).ok()?.replace('\t', "    "))

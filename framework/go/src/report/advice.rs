@@ -62,7 +62,10 @@ const SHARDKV1_HINTS: &[(&str, &str)] = &[
         "publish with the version at which the previous configuration was read, and never if the stored `Num` is already as high",
     ),
     ("M1", "put each freeze, install and delete into the log, and let only `DoOp` act on them"),
-    ("M2", "move every shard whose owner differs between the current and the next configuration"),
+    (
+        "M2",
+        "move shards only between two consecutive configurations; the current one may have changed since you read it",
+    ),
     (
         "M3",
         "in `DoOp`, answer `ErrWrongGroup` to a get or put unless the shard is installed and not frozen",
@@ -100,6 +103,7 @@ const SHARDKV1_HINTS: &[(&str, &str)] = &[
 const SHARDKV1_RULES: &[(&str, &str)] = &[
     ("G1", "each number has one configuration, and a controller without a rival makes its change"),
     ("G3", "a query returns the latest configuration"),
+    ("M2", "a controller skips no configuration"),
     ("M8", "a new controller finishes the moves that another one has begun"),
     (
         "M9",

@@ -4,7 +4,8 @@
 use crate::present::in_layout_of_2025;
 use crate::solution::{Output, Solution};
 
-const TARGETED_AT_CONTROLLERS: &str = "lost_replies rival_controllers late_move late_publication";
+const TARGETED_AT_CONTROLLERS: &str =
+    "lost_replies rival_controllers late_move late_publication skipped_config";
 const MOVE: &str = "c.move(shard, current, next)";
 const PUBLISH: &str = r#"c.store.Put("current", next.String(), version)"#;
 
@@ -24,7 +25,7 @@ fn edition_2025_passes_every_test() {
         .passes()
         .says("5A    5A         14      14")
         .says("5C    5C          7       7")
-        .says("in 37 runs of shardkv1")
+        .says("in 40 runs of shardkv1")
         .lacks("Warnings");
 }
 
@@ -176,6 +177,7 @@ fn the_constructor_resets_the_restored_owners() {
     finds(&solution, "restored_owners", "a group answers for a shard that it has given away")
         .says("configuration 2 gives its shard to group 2")
         .says("restored a snapshot")
+        .says("if group == 1 { kv.takeFirstShards(group) }")
         .says("group 1 answers DeleteShard with Num 2")
         .says("give group 1 its shards before `MakeRSM`");
 }
@@ -258,6 +260,32 @@ fn a_new_controller_leaves_the_change_open() {
     let solution = edit("c.finish(open)", "_ = open");
     finds(&solution, "TestRecoverCtrler5B", "does not finish an interrupted change (rule M8)")
         .says("M8 a new controller finishes the moves");
+}
+
+#[test]
+fn a_recovery_mixes_configurations_that_are_two_changes_apart() {
+    let solution = edit("open, _ := c.read(\"next\")\n\tc.finish(open)", "old, at := c.read(\"current\"); open, _ := c.read(\"next\"); c.advance(old, open, at)")
+        .edit("if current.Num+1 != next.Num {", "c.advance(current, next, version) }\nfunc (c *ShardCtrler) advance(current, next *shardcfg.ShardConfig, version rpc.Tversion) { if current.Num >= next.Num {")
+        .edit("if frozen.Err == rpc.OK {", "if frozen.Data == nil { frozen.Data = shardgrp.Nothing }\nif frozen.Err != shardgrp.ErrSilent {")
+        .edit("type Record struct {\n\tValue   string\n\tVersion rpc.Tversion\n}\n\ntype Shard", "var Nothing = encode(map[string]Record{})\ntype Record struct { Value string; Version rpc.Tversion }\ntype Shard");
+    solution.run("TestRecoverCtrler5B late_recovery").passes();
+    finds(&solution, "skipped_config", "a read lacks a write that was acknowledged before it")
+        .says("M2 a controller skips no configuration");
+}
+
+#[test]
+fn a_clerk_forgets_its_doubt_within_one_round() {
+    let solution = edit("return reply, isInDoubt", "return reply, false && isInDoubt");
+    finds(&solution, "new_leader_before_reply", "although it took effect (rule V5)");
+}
+
+#[test]
+fn a_put_that_must_be_refused_creates_the_key() {
+    let solution = edit(" || request.Version > 0):", "):").edit(
+        "case request.Version != found.Version:",
+        "case exists && request.Version != found.Version:",
+    );
+    finds(&solution, "versions_in_shards", "a put returns a wrong outcome");
 }
 
 #[test]

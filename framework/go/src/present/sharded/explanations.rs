@@ -14,6 +14,7 @@ use labrt_host::{Place, now};
 use super::keys::shard_of;
 use super::links::STORE;
 use super::notes::{Call, Record};
+use crate::adapter::Program;
 
 /// A clerk that has not called a group for this long has stopped asking it.
 const RECENTLY: Duration = Duration::from_secs(10);
@@ -129,7 +130,10 @@ impl Record {
         let group = recent.iter().map(|call| call.group).max()?;
         let last = recent.into_iter().filter(|call| call.group == group).rfind(is_answered)?;
         let violation = hangs.clone().seen_as(Breach::CONTROLLER_LOOPS);
-        Some(Explained { violation: violation.after_steps(vec![last.step()]), group })
+        Some(match last.shard() {
+            Some(shard) => self.explain_state(violation, shard, last),
+            None => Explained { violation: violation.after_steps(vec![last.step()]), group },
+        })
     }
 
     /// Explains a get or put that does not end, although its clerk still sends requests.
@@ -176,7 +180,16 @@ impl Record {
             WitnessedStep { server, at, text, source: source(place) }
         });
         let is_restore_last = restore.as_ref().map(|it| it.at) > last_move.as_ref().map(|it| it.at);
-        let mut steps: Vec<_> = last_move.into_iter().chain(restore).collect();
+        // The constructor goes on after `Restore`, and may undo its work.
+        let starts = self.starts.get(&(group, server)).into_iter().flatten();
+        let restart =
+            starts.copied().find(|at| restore.as_ref().is_some_and(|it| it.at == *at)).map(|at| {
+                let text =
+                    format!("at {}, server {server} of group {group} restarted", seconds(at));
+                let source = Program::get().spec.description.last_line_of("StartServerShardGrp");
+                WitnessedStep { server, at, text, source }
+            });
+        let mut steps: Vec<_> = last_move.into_iter().chain(restart).chain(restore).collect();
         // A report quotes the last step of this list first.
         steps.sort_by_key(|step| step.at);
         steps.insert(0, call.step());

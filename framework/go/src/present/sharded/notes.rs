@@ -75,6 +75,8 @@ pub(super) struct Record {
     pub(super) stored: BTreeMap<u64, Call>,
     /// The number of the controllers' requests that the store has answered.
     pub(super) store_request_count: u64,
+    /// The times at which each server has started, by its group and its number.
+    pub(super) starts: BTreeMap<(GroupId, usize), Vec<Duration>>,
     /// The calls of `Restore`, by the group and the number of their server.
     pub(super) restores: BTreeMap<(GroupId, usize), Vec<(Duration, Place)>>,
     pub(super) foreign_answers: Vec<ForeignAnswer>,
@@ -98,7 +100,7 @@ impl Call {
         fields.filter(|(name, _)| name.as_str().is_some_and(is_named)).find_map(|it| it.1.as_u64())
     }
 
-    fn shard(&self) -> Option<usize> {
+    pub(super) fn shard(&self) -> Option<usize> {
         let shard = self.number_named(&["shard", "shid", "sid"])? as usize;
         (shard < SHARD_COUNT).then_some(shard)
     }
@@ -157,6 +159,10 @@ impl Notes {
     pub(super) fn add_config(&self, config: &ShardConfig) {
         self.shards.add_config(config.number, &config.owners);
         self.record().configs.push((now(), config.clone()));
+    }
+
+    pub(super) fn add_start(&self, group: GroupId, server: usize) {
+        self.record().starts.entry((group, server)).or_default().push(now());
     }
 
     pub(super) fn add_restore(&self, group: GroupId, server: usize, place: Place) {

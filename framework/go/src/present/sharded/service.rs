@@ -120,6 +120,7 @@ impl Service {
             Some(Label::Shards(id)),
             KvSetup { servers: GROUP_SIZE, snapshot_above: self.snapshot_above, ..KvSetup::BASIC },
             Arc::new(move |peers, me, persister, above| {
+                notes.add_start(id, me);
                 let notes = notes.clone();
                 let on_restore = move |place| notes.add_restore(id, me, place);
                 let machine = Machine::current().expect("a server is made on its machine");

@@ -68,6 +68,34 @@ impl StaleClients {
     }
 }
 
+/// A put that has taken effect, and whose reply is held.
+struct UnansweredPut {
+    put: Pending<VersionedClient>,
+    replies: Hold,
+}
+
+impl UnansweredPut {
+    fn begin(driver: &Driver, mut client: VersionedClient, key: String, owner: GroupId) -> Self {
+        let version = client.version(&key);
+        let owner = driver.group(owner);
+        let leader = owner.name(owner.leader()).to_owned();
+        let replies = driver.hold(client.number(), move |_, message| {
+            message.direction() == Direction::Reply && message.called() == leader
+        });
+        let put = driver.begin(client, move |it| operate(it, &key, Some(version)));
+        driver.reached(replies.wait(1, LIMIT), "the leader's reply to a put");
+        Self { put, replies }
+    }
+
+    /// Lets the clerk try again, and checks its answer.
+    fn lose_reply(self, driver: &mut Driver) {
+        driver.tell(format!("the reply to the put of client {} is lost", self.put.client));
+        discard(self.replies);
+        driver.join(&self.put);
+        driver.read_all();
+    }
+}
+
 /// Runs `scenario` with a key in each shard, and a second group that has not joined yet.
 pub(super) fn with_two_groups(
     lab: &Lab,
@@ -166,24 +194,34 @@ pub(super) fn moved_before_reply(lab: &Lab) {
             let key = driver.keys_of(&[second]).swap_remove(0);
             let mut client = driver.client();
             client.get(&driver.keys_of(&[FIRST])[0]);
-            let version = client.version(&key);
-            let owner = driver.group(second);
-            let leader = owner.name(owner.leader()).to_owned();
-            let replies = driver.hold(client.number(), move |_, message| {
-                message.direction() == Direction::Reply && message.called() == leader
-            });
-            let put = driver.begin(client, move |it| operate(it, &key, Some(version)));
-            driver.reached(replies.wait(1, LIMIT), "the leader's reply to a put");
+            let put = UnansweredPut::begin(driver, client, key, second);
 
             driver.controller.change(Change::Leave(second));
             if is_gone {
                 driver.crash(second);
             }
-            driver.tell(format!("the reply to the put of client {} is lost", put.client));
-            discard(replies);
-            driver.join(&put);
-            driver.read_all();
+            put.lose_reply(driver);
         }
+    });
+}
+
+/// Goal: the same if the next server that the clerk asks has become the leader.
+pub(super) fn new_leader_before_reply(lab: &Lab) {
+    Driver::run(lab, Setup::RELIABLE, one_per_shard(), |driver| {
+        let group = driver.group(FIRST);
+        for _ in group.all() {
+            let put = UnansweredPut::begin(driver, driver.client(), driver.keys[1].clone(), FIRST);
+            make_leader(driver, FIRST, (group.leader() + 1) % group.len());
+            put.lose_reply(driver);
+        }
+    });
+}
+
+/// Goal: at each version of a key, only the put with that version changes it, and every put returns.
+pub(super) fn versions_in_shards(lab: &Lab) {
+    with_two_groups(lab, Setup::RELIABLE, |driver, second| {
+        driver.controller.change(Change::Join(second));
+        lab_tests::check_every_version(&mut driver.clerk);
     });
 }
 

@@ -172,6 +172,25 @@ pub(super) fn late_recovery(lab: &Lab) {
     });
 }
 
+/// Goal: a controller that has read the current configuration, and then a next one that is two changes ahead,
+/// moves no shard. It would take them from groups that no longer have them.
+pub(super) fn skipped_config(lab: &Lab) {
+    with_two_groups(lab, SETUP, |driver, second| {
+        let third = driver.add_group();
+        let before_moves = Census::take(driver, second).before_moves;
+        for nth in 2..=before_moves.min(8) {
+            let old = Interrupted::at_call(driver, driver.controller(), nth, Controller::recover);
+            driver.insist_on(Change::toggle(second, &driver.config()));
+            let open = Change::toggle(third, &driver.config());
+            Interrupted::in_change(driver, open, before_moves + 1).abandon();
+            old.resume(driver, Resumption::Late);
+            driver.insist_on(open);
+            driver.replace_clerk();
+            driver.write_all();
+        }
+    });
+}
+
 /// Goal: of two controllers with different configurations for one `Num`, only one moves shards. The first
 /// loses a request to the store, so it cannot tell from the reply that the second has won.
 pub(super) fn rival_controllers(lab: &Lab) {
