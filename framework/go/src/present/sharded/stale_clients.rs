@@ -40,7 +40,8 @@ impl StaleClients {
         for key in [moved.first(), moved.last()].into_iter().flatten() {
             for writes in [false, true] {
                 let mut idle = driver.client();
-                let version = Some(idle.version(key)).filter(|_| writes);
+                let known = idle.version(key);
+                let version = writes.then_some(known);
                 clients.idle.push((idle, key.clone(), version));
 
                 // The store answers at once, and the clerk gets that answer late.
