@@ -189,6 +189,7 @@ fn a_snapshot_lacks_the_owners() {
     finds(&solution, "restored_owners", "a group keeps refusing a shard that it owns")
         .says("code    shardkv1/shardgrp/server.go:")
         .says("in `Restore`");
+    finds(&solution, "5R::faults", "snapshots above");
 }
 
 #[test]
@@ -217,6 +218,7 @@ fn a_resumed_controller_publishes_an_old_configuration() {
     let solution = edit(PUBLISH, &format!("_, version = c.read(\"current\"); {PUBLISH}"));
     finds(&solution, "late_publication", "an older configuration than an earlier query (rule G3)")
         .says(&format!("code    {}, in `finish`", solution.line_of(PUBLISH)));
+    finds(&solution, "paused_controllers --runs 2", "an older configuration than an earlier query");
 }
 
 #[test]
