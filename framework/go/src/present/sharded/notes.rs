@@ -141,7 +141,7 @@ impl Record {
 
 impl Notes {
     pub(super) fn attach(lab: &Lab, roster: Roster) -> Self {
-        let notes = Self { shards: ShardNotes::attach(lab, shard_of), record: Arc::default() };
+        let notes = Self { shards: lab.note_shards(shard_of), record: Arc::default() };
         let tapped = notes.clone();
         lab.network().tap(move |event| tapped.see(event, &roster));
         notes

@@ -139,7 +139,7 @@ impl Service {
 
     /// Describes what the scenario does now, in the picture and in the path of a shard.
     pub(super) fn tell(&self, text: impl Into<String>) {
-        self.notes.shards.tell(self, text.into());
+        self.tell_shards(&self.notes.shards, text.into());
     }
 
     pub(super) fn crash(&self, id: GroupId) {

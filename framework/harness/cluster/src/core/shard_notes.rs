@@ -13,9 +13,6 @@ use labapi::{GroupId, NO_GROUP};
 use labrt_host::now;
 use parking_lot::Mutex;
 
-use super::events::Event;
-use super::world::World;
-
 /// The most steps that a path shows. A longer path loses steps in its middle.
 const STEPS_MAX: usize = 16;
 
@@ -46,18 +43,15 @@ struct Operation {
 }
 
 impl ShardNotes {
-    /// Begins the notes of the run in `world`, whose keys are in the shards that `shard_of` returns.
-    pub fn attach(world: &World, shard_of: fn(&str) -> usize) -> Self {
-        let notes = Self(Arc::new(Mutex::new(Entries {
+    pub(super) fn new(shard_of: fn(&str) -> usize) -> Self {
+        Self(Arc::new(Mutex::new(Entries {
             shard_of,
             configs: Vec::new(),
             remarks: Vec::new(),
             operations: Vec::new(),
             open: BTreeMap::new(),
             last_crossing: Duration::ZERO,
-        })));
-        world.referee.with_findings(|findings| findings.shard_notes = Some(notes.clone()));
-        notes
+        })))
     }
 
     /// Records that a request of `client` has reached `group`.
@@ -90,9 +84,7 @@ impl ShardNotes {
         self.0.lock().configs.push(Owners { at: micros(now()), number, owners: owners.to_vec() });
     }
 
-    /// Describes what the scenario does now, in the picture and in the path of every shard.
-    pub fn tell(&self, world: &World, text: String) {
-        world.referee.emit(|| Event::Step(text.clone()));
+    pub(super) fn add_remark(&self, text: String) {
         self.0.lock().remarks.push((None, PathStep { at: micros(now()), words: text }));
     }
 

@@ -20,6 +20,7 @@ use rand::rngs::ChaCha8Rng;
 
 use super::events::Event;
 use super::referee::Referee;
+use super::shard_notes::ShardNotes;
 use super::steps::{Omission, Steps, TakenStep};
 use crate::capability::Capability;
 use crate::submission::Submission;
@@ -192,6 +193,21 @@ impl World {
             let Steps { begun_count: number, taken, .. } = &mut findings.steps;
             taken.push(TakenStep { number: *number, at: now(), text: text.to_owned() });
         });
+    }
+
+    /// Begins the notes of a sharded service, whose keys are in the shards that `shard_of` returns.
+    #[doc(hidden)]
+    pub fn note_shards(&self, shard_of: fn(&str) -> usize) -> ShardNotes {
+        let notes = ShardNotes::new(shard_of);
+        self.referee.with_findings(|findings| findings.shard_notes = Some(notes.clone()));
+        notes
+    }
+
+    /// Describes what the scenario does now, in the picture and in the path of every shard.
+    #[doc(hidden)]
+    pub fn tell_shards(&self, notes: &ShardNotes, text: String) {
+        self.referee.emit(|| Event::Step(text.clone()));
+        notes.add_remark(text);
     }
 
     /// Fails the test if the check has found a violation. After a minor violation, the scenario

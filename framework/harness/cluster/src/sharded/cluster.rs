@@ -203,7 +203,7 @@ impl ShardedCluster {
     /// Describes what the scenario does now. A failure report shows the text in the history of its
     /// shard.
     pub fn tell(&self, text: impl Into<String>) {
-        self.shard_notes.tell(self, text.into());
+        self.tell_shards(&self.shard_notes, text.into());
     }
 
     /// Crashes all servers of a group.

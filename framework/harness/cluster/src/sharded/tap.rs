@@ -8,7 +8,7 @@ use crate::core::world::World;
 
 /// Creates the shard notes of a run, and taps the network to fill them.
 pub(super) fn attach(world: &World, roster: Roster) -> ShardNotes {
-    let shard_notes = ShardNotes::attach(world, labapi::shard_of);
+    let shard_notes = world.note_shards(labapi::shard_of);
     let tapped = shard_notes.clone();
     world.network().tap(move |event| see(&tapped, event, &roster));
     shard_notes
