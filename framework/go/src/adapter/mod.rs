@@ -21,3 +21,4 @@ pub(crate) use counter::{CounterCall, IncResult, submit};
 pub(crate) use ctrler::{ShardConfig, ShardCtrler};
 pub(crate) use program::{Program, Spec};
 pub(crate) use raft::Server;
+pub(crate) use versions::WrongError;

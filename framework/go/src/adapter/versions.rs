@@ -35,37 +35,68 @@ impl Client {
     pub(crate) fn versioned(servers: Vec<ClientEnd>) -> Self {
         Self::clerk(Call::MakeClerk, Setup { peers: servers, ..Setup::default() })
     }
-}
 
-impl VersionedStore for Client {
-    fn get(&mut self, key: &str) -> Option<Versioned> {
+    pub(crate) fn try_get(&self, key: &str) -> Result<Option<Versioned>, WrongError> {
         let mut answer = self.call(Call::VersionedGet, Values::new(&[], [key.into()]));
-        match outcome("Get", &answer.take_text(0), &[PutOutcome::Done, PutOutcome::NoKey]) {
+        Ok(match outcome("Get", answer.take_text(0), &[PutOutcome::Done, PutOutcome::NoKey])? {
             PutOutcome::NoKey => None,
             _ => Some(Versioned {
                 value: answer.take_text(1),
                 version: answer.number(0).cast_unsigned(),
             }),
-        }
+        })
     }
 
-    fn put(&mut self, key: &str, value: &str, version: u64) -> PutOutcome {
+    pub(crate) fn try_put(
+        &self,
+        key: &str,
+        value: &str,
+        version: u64,
+    ) -> Result<PutOutcome, WrongError> {
         use PutOutcome::{Done, Maybe, NoKey, WrongVersion};
         let arguments = Values::new(&[version.cast_signed()], [key.into(), value.into()]);
         let error = self.call(Call::VersionedPut, arguments).take_text(0);
-        outcome("Put", &error, &[Done, NoKey, WrongVersion, Maybe])
+        outcome("Put", error, &[Done, NoKey, WrongVersion, Maybe])
     }
 }
 
-/// Converts the name of a Go error to an outcome, and fails the run unless that is `allowed`. A
-/// Rust submission needs no such check, because its types rule out other values.
-fn outcome(method: &str, error: &str, allowed: &[PutOutcome]) -> PutOutcome {
-    let found = allowed.iter().copied().find(|outcome| error_of(*outcome) == error);
-    found.unwrap_or_else(|| {
-        let names = allowed.iter().copied().map(error_of).collect::<Vec<_>>().join(", ");
+impl VersionedStore for Client {
+    fn get(&mut self, key: &str) -> Option<Versioned> {
+        self.try_get(key).unwrap_or_else(|error| error.end_run())
+    }
+
+    fn put(&mut self, key: &str, value: &str, version: u64) -> PutOutcome {
+        self.try_put(key, value, version).unwrap_or_else(|error| error.end_run())
+    }
+}
+
+/// An error that a clerk's `method` must not return. The types of a Rust submission rule that out.
+pub(crate) struct WrongError {
+    pub(crate) method: &'static str,
+    pub(crate) error: String,
+    /// The names of the errors that it may return.
+    pub(crate) allowed: String,
+}
+
+impl WrongError {
+    fn end_run(self) -> ! {
+        let Self { method, error, allowed } = self;
         labrt_host::fail(format!(
-            "the clerk's `{method}` returns the error {error}\nit must return one of {names}"
+            "the clerk's `{method}` returns the error {error}\nit must return one of {allowed}"
         ))
+    }
+}
+
+/// Converts the name of a Go error to one of the `allowed` outcomes.
+fn outcome(
+    method: &'static str,
+    error: String,
+    allowed: &[PutOutcome],
+) -> Result<PutOutcome, WrongError> {
+    let found = allowed.iter().copied().find(|outcome| error_of(*outcome) == error);
+    found.ok_or_else(|| {
+        let allowed = allowed.iter().copied().map(error_of).collect::<Vec<_>>().join(", ");
+        WrongError { method, error, allowed }
     })
 }
 

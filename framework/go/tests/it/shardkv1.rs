@@ -331,7 +331,10 @@ fn a_clerk_gives_up_during_a_long_move() {
             "if tries > 100 || reply.Err != rpc.ErrWrongGroup &&",
         );
     solution.run("many_concurrent_clerk_reliable").passes();
-    finds(&solution, "slow_move", "returns the error \"ErrWrongGroup\"");
+    finds(&solution, "slow_move", "a clerk gives up")
+        .says("it returned \"ErrWrongGroup\"")
+        .says("sent FreezeShard")
+        .says("however long that takes");
 }
 
 #[test]

@@ -83,6 +83,9 @@ breaches! {
         "a group answers for a shard that it has given away";
     OWNER_REFUSES: Limit, fits ["M5", "M9", "M8", "G1", "M4"], follows Nothing,
         "a group keeps refusing a shard that it owns";
+    CLERK_RETURNS_ERROR: Harm, suggests ["M11"], follows Nothing,
+        "a clerk gives up, and returns an error that its caller cannot expect",
+        hint "query the configuration again, and repeat the request until the owner answers, however long that takes";
     ASKS_FORMER_OWNER: Limit, proves ["M11"], follows Nothing,
         "a clerk keeps asking a group that no longer owns the shard";
 }

@@ -168,11 +168,30 @@ impl Record {
         ))
     }
 
+    /// Explains an error that a clerk has passed on, in an operation that `client` began at the time `called`.
+    pub(super) fn explain_error(
+        &self,
+        violation: &Violation,
+        client: usize,
+        key: &str,
+        called: Duration,
+    ) -> Option<Explained> {
+        let last =
+            self.calls_of(client).rfind(|call| called <= call.sent && call.group != STORE)?;
+        let calls = self.last_move(shard_of(key), last).into_iter().chain([last]);
+        let steps = calls.map(Call::step).collect();
+        Some(Explained { violation: violation.clone().after_steps(steps), group: last.group })
+    }
+
+    /// The last call of a controller about `shard` that the group of `call` had answered by then.
+    fn last_move(&self, shard: usize, call: &Call) -> Option<&Call> {
+        self.moves.get(&(shard, call.group))?.iter().rfind(|it| it.at() <= call.at())
+    }
+
     /// Adds the last steps that can have changed the state of `shard` at the server that answered `call`.
     fn explain_state(&self, violation: Violation, shard: usize, call: &Call) -> Explained {
         let Call { group, server, .. } = *call;
-        let mut moves = self.moves.get(&(shard, group)).into_iter().flatten();
-        let last_move = moves.rfind(|it| it.at() <= call.at()).map(Call::step);
+        let last_move = self.last_move(shard, call).map(Call::step);
         let mut restores = self.restores.get(&(group, server)).into_iter().flatten();
         let restore = restores.rfind(|(at, _)| *at <= call.at()).map(|&(at, place)| {
             let text =

@@ -7,16 +7,15 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use lab_cluster::{Lab, ShardNotes};
-use lab_history::KvInput;
 use lab_messages::in_brief;
-use labapi::{GroupId, PutOutcome, Versioned, VersionedStore};
+use labapi::GroupId;
 use labgob::Value;
 use labrpc_host::{CallId, Event, Stage};
 use labrt_host::{Place, guest, now};
 use parking_lot::{Mutex, MutexGuard};
 
 use super::keys::{SHARD_COUNT, shard_of};
-use super::links::{Links, Roster, STORE};
+use super::links::{Roster, STORE};
 use crate::adapter::ShardConfig;
 
 /// Enough for a clerk's round over a group, or for a controller's parallel moves.
@@ -121,6 +120,18 @@ impl Record {
 
     pub(super) fn calls_of(&self, client: usize) -> impl DoubleEndedIterator<Item = &Call> {
         self.calls.get(&client).into_iter().flatten()
+    }
+
+    /// Notes the end of an operation on `key`, which `client` began at the time `called`.
+    pub(super) fn end_operation(&mut self, client: usize, key: &str, called: Duration) {
+        let owner = self.owner_of(key);
+        let is_own = |call: &&Call| called <= call.sent && call.is_delivered && call.group != STORE;
+        // A clerk that asks all servers at once may get a follower's reply last.
+        let is_last = |call: &&Call| Some(call.group) == owner || call.is_answered_by_leader();
+        let last = self.calls_of(client).filter(is_own).rfind(is_last);
+        if let Some(call) = last.filter(|call| Some(call.group) != owner).cloned() {
+            self.foreign_answers.push(ForeignAnswer { called, call });
+        }
     }
 
     fn call_mut(&mut self, client: usize, id: CallId) -> Option<&mut Call> {
@@ -232,44 +243,5 @@ impl Notes {
             self.shards.add_step(shard, at, text);
             record.moves.entry((shard, group)).or_default().push(call);
         }
-    }
-}
-
-/// A clerk whose operations go into the notes.
-pub(super) struct NotedClerk<C> {
-    pub(super) clerk: C,
-    pub(super) client: usize,
-    pub(super) links: Arc<Links>,
-    pub(super) notes: Notes,
-}
-
-impl<C> NotedClerk<C> {
-    fn note<T>(&mut self, input: &KvInput, operate: impl FnOnce(&mut C) -> T) -> T {
-        let called = now();
-        self.links.begin_operation();
-        self.notes.shards.begin_operation(self.client, input);
-        let result = operate(&mut self.clerk);
-        self.notes.shards.end_operation(self.client);
-
-        let record = &mut *self.notes.record();
-        let owner = record.owner_of(&input.key);
-        let is_own = |call: &&Call| called <= call.sent && call.is_delivered && call.group != STORE;
-        // A clerk that asks all servers at once may get a follower's reply last.
-        let is_last = |call: &&Call| Some(call.group) == owner || call.is_answered_by_leader();
-        let last = record.calls_of(self.client).filter(is_own).rfind(is_last);
-        if let Some(call) = last.filter(|call| Some(call.group) != owner).cloned() {
-            record.foreign_answers.push(ForeignAnswer { called, call });
-        }
-        result
-    }
-}
-
-impl<C: VersionedStore> VersionedStore for NotedClerk<C> {
-    fn get(&mut self, key: &str) -> Option<Versioned> {
-        self.note(&KvInput::get(key), |clerk| clerk.get(key))
-    }
-
-    fn put(&mut self, key: &str, value: &str, version: u64) -> PutOutcome {
-        self.note(&KvInput::put(key, value), |clerk| clerk.put(key, value, version))
     }
 }

@@ -15,11 +15,12 @@ use labrpc_host::{Delay, Hold, Message};
 use labrt_host::Machine;
 use parking_lot::Mutex;
 
+use super::clerk::Clerk;
 use super::configs::{Configs, Query};
 use super::explanations::Explained;
 use super::links::{Links, Roster, STORE};
-use super::notes::{NotedClerk, Notes, Role};
-use crate::adapter::{Client, Program, Server, ShardConfig};
+use super::notes::{Notes, Role};
+use crate::adapter::{Program, Server, ShardConfig};
 use crate::present::history;
 use crate::present::store::update_until;
 
@@ -167,10 +168,9 @@ impl Service {
 
     pub(super) fn client(&self) -> VersionedClient {
         let ((client, machine), links) = self.add_linked_client(Some(Role::Clerk));
-        let notes = self.notes.clone();
-        self.clients.versioned((client, machine), move || {
-            Box::new(NotedClerk { clerk: Client::sharded(links.clone()), client, links, notes })
-        })
+        let service = self.clone();
+        self.clients
+            .versioned((client, machine), move || Box::new(Clerk::new(service, client, links)))
     }
 
     /// Lets `client` do `work` while the scenario goes on. Only `finish` limits its time.
@@ -253,7 +253,7 @@ impl Service {
         self.fail_with(hangs, explained)
     }
 
-    fn fail_with(&self, violation: Violation, explained: Option<Explained>) -> ! {
+    pub(super) fn fail_with(&self, violation: Violation, explained: Option<Explained>) -> ! {
         match explained {
             // The store is the first group of the run, to which a violation refers by default.
             Some(Explained { violation, group: STORE }) => self.referee().fail(violation),
