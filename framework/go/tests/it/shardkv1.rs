@@ -18,6 +18,25 @@ fn edit(old: &str, new: &str) -> Solution {
     Solution::sharded().edit_in("shardkv1/", old, new)
 }
 
+/// The correct solution, with a goroutine for each move.
+fn with_parallel_moves() -> Solution {
+    let in_parallel =
+        format!("all.Add(1); go func(shard shardcfg.Tshid) {{ {MOVE}; all.Done() }}(shard)");
+    edit(MOVE, &in_parallel)
+        .edit_in("shardkv1/shardctrler/", "\"time\"", "\"sync\"; \"time\"")
+        .edit(
+            "for shard := shardcfg.Tshid(0);",
+            "var all sync.WaitGroup; for shard := shardcfg.Tshid(0);",
+        )
+        .edit(PUBLISH, &format!("all.Wait(); {PUBLISH}"))
+        .edit(
+            "c.groups.Ask(servers, request)",
+            "shardgrp.MakeClerk(c.network).Ask(servers, request)",
+        )
+        .edit("groups *shardgrp.Clerk\n}", "network *tester.Clnt\n}")
+        .edit(", shardgrp.MakeClerk(network)}", ", network}")
+}
+
 #[test]
 fn edition_2025_passes_every_test() {
     in_layout_of_2025(Solution::sharded())
@@ -25,7 +44,7 @@ fn edition_2025_passes_every_test() {
         .passes()
         .says("5A    5A         14      14")
         .says("5C    5C          7       7")
-        .says("in 40 runs of shardkv1")
+        .says("in 41 runs of shardkv1")
         .lacks("Warnings");
 }
 
@@ -44,26 +63,13 @@ fn edition_2026_is_never_killed() {
 #[test]
 fn a_controller_may_move_in_parallel_and_delete_after_it_has_published() {
     let delete = r#"c.insist(current.Servers(shard), shardgrp.Request{Method: "DeleteShard", Shard: shard, Num: next.Num})"#;
-    let in_parallel =
-        format!("all.Add(1); go func(shard shardcfg.Tshid) {{ {MOVE}; all.Done() }}(shard)");
     let delete_all = format!(
         "for i := range next.Shards {{ if shard := shardcfg.Tshid(i); current.Shards[i] != next.Shards[i] {{ {delete} }} }}"
     );
-    edit(delete, "")
-        .edit_in("shardkv1/shardctrler/", "\"time\"", "\"sync\"; \"time\"")
-        .edit(
-            "for shard := shardcfg.Tshid(0);",
-            "var all sync.WaitGroup; for shard := shardcfg.Tshid(0);",
-        )
-        .edit(MOVE, &in_parallel)
-        .edit(PUBLISH, &format!("all.Wait(); {PUBLISH}; {delete_all}"))
-        .edit(
-            "c.groups.Ask(servers, request)",
-            "shardgrp.MakeClerk(c.network).Ask(servers, request)",
-        )
-        .edit("groups *shardgrp.Clerk\n}", "network *tester.Clnt\n}")
-        .edit(", shardgrp.MakeClerk(network)}", ", network}")
-        .run(&format!("{TARGETED_AT_CONTROLLERS} former_owner recover_ctrler"))
+    with_parallel_moves()
+        .edit(delete, "")
+        .edit(PUBLISH, &format!("{PUBLISH}; {delete_all}"))
+        .run(&format!("{TARGETED_AT_CONTROLLERS} former_owner silent_source recover_ctrler"))
         .passes();
 }
 
@@ -109,7 +115,9 @@ fn a_clerk_may_query_each_time_never_sleep_and_doubt_every_refusal() {
         .edit("wasInDoubt && reply.Err", "(wasInDoubt || true) && reply.Err")
         // No new owner has a later write, as long as the old one still has the shard.
         .edit("!s.IsHere || s.IsFrozen {", "!s.IsHere || s.IsFrozen && request.Method != \"Get\" {")
-        .run("former_owner slow_move moved_before_reply one_concurrent_clerk_reliable")
+        .run(
+            "former_owner slow_move silent_source moved_before_reply one_concurrent_clerk_reliable",
+        )
         .passes();
 }
 
@@ -240,6 +248,16 @@ fn a_group_that_has_left_serves_its_frozen_shards() {
     finds(&solution, "former_owner", "a group answers for a shard that it has given away")
         .says("group 1 answers FreezeShard with Num 3")
         .says("M3");
+}
+
+#[test]
+fn a_controller_gives_up_on_a_delete_and_the_frozen_shard_serves_reads() {
+    let delete = r#"(current.Servers(shard), shardgrp.Request{Method: "DeleteShard""#;
+    let solution = with_parallel_moves()
+        .edit("!s.IsHere || s.IsFrozen {", "!s.IsHere || s.IsFrozen && request.Method != \"Get\" {")
+        .edit(&format!("c.insist{delete}"), &format!("shardgrp.MakeClerk(c.network).Ask{delete}"));
+    solution.run("former_owner").passes();
+    finds(&solution, "silent_source", "a group answers for a shard that it has given away");
 }
 
 #[test]

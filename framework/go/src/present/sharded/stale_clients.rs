@@ -1,11 +1,11 @@
 //! Targeted tests in which clients lag behind the configuration, or run ahead of a move.
 
-use lab_cluster::{Lab, Pending, VersionedClient, discard};
+use lab_cluster::{Capability, Lab, Pending, VersionedClient, discard};
 use lab_rules::k_service::marker;
 use labapi::GroupId;
 use labrpc_host::{Direction, Hold};
 
-use super::controller::Change;
+use super::controller::{Change, Controller};
 use super::driver::{Driver, FIRST};
 use super::keys::one_per_shard;
 use super::links::STORE;
@@ -233,9 +233,9 @@ pub(super) fn slow_move(lab: &Lab) {
         let change = Change::Join(second);
         let moved = driver.keys_moved_by(change);
         let versions: Vec<_> = moved.iter().map(|key| driver.clerk.version(key)).collect();
-        let installs = driver.hold(driver.controller.number, move |group, _| group == second);
-        let join = driver.controller.begin(move |it| _ = it.try_change(change));
-        driver.reached(installs.wait(1, LIMIT), "a request to the new group");
+        let join = OpenMove::begin(driver, &driver.controller, second, move |it| {
+            _ = it.try_change(change)
+        });
         driver.tell(format!("the controller's requests to group {second} are held for 30 s"));
 
         let mut clients = Vec::new();
@@ -247,12 +247,83 @@ pub(super) fn slow_move(lab: &Lab) {
             }
         }
         driver.sleep_ms(WAIT_MS);
-        drop(installs);
-        driver.join(&join);
+        drop(join.installs);
+        driver.join(&join.work);
         // The controller may have given up, and left the change to its successor.
         driver.recover();
         driver.controller.check_published();
         driver.finish(clients);
         driver.read_all();
     });
+}
+
+/// Goal: a group that is down when its frozen shards should be deleted does not serve them later. A controller
+/// may wait for that group, or publish without it. Some give up only in `InitController`.
+pub(super) fn silent_source(lab: &Lab) {
+    with_two_groups(lab, Setup::RELIABLE, |driver, second| {
+        let join = Change::Join(second);
+        let stale = StaleClients::before(driver, join);
+        let work =
+            OpenMove::begin(driver, &driver.controller, second, move |it| _ = it.try_change(join));
+        work.finish_without(driver, FIRST);
+        stale.finish(driver);
+
+        if driver.supports(Capability::ControllerRecovery) {
+            let leave = Change::Leave(second);
+            let stale = StaleClients::before(driver, leave);
+            let old = driver.successor();
+            let abandoned =
+                OpenMove::begin(driver, &old, FIRST, move |it| _ = it.try_change(leave));
+            old.disconnect();
+            discard(abandoned.installs);
+            OpenMove::begin(driver, &driver.controller(), FIRST, Controller::recover)
+                .finish_without(driver, second);
+            stale.finish(driver);
+        }
+    });
+}
+
+/// A controller whose requests to the destination of its shards are held.
+struct OpenMove {
+    controller: Controller,
+    work: Pending<()>,
+    installs: Hold,
+}
+
+impl OpenMove {
+    fn begin(
+        driver: &Driver,
+        controller: &Controller,
+        destination: GroupId,
+        work: impl FnOnce(&Controller) + Send + 'static,
+    ) -> Self {
+        let installs = driver.hold(controller.number, move |group, _| group == destination);
+        let work = controller.begin(work);
+        driver.reached(installs.wait(1, LIMIT), "a controller's request to the destination");
+        Self { controller: controller.clone(), work, installs }
+    }
+
+    /// Lets the controller go on while `source` is down. If it publishes meanwhile, clients write.
+    fn finish_without(self, driver: &mut Driver, source: GroupId) {
+        let before = driver.config();
+        driver.sleep_ms(500); // Parallel moves freeze their shards too.
+        driver.crash(source);
+        drop(self.installs);
+        driver.wait_until(2 * LIMIT, 100, || self.work.is_done());
+        driver.sleep_ms(100); // The test's own query ends.
+        if driver.config() != before {
+            let mut owners = driver.config().groups;
+            owners.remove(&source);
+            driver.replace_clerk();
+            driver.keys_of(&Vec::from_iter(owners)).iter().for_each(|key| driver.write(key, 0));
+        }
+        driver.restart(source);
+        driver.group(source).leader(); // A clerk would otherwise turn to the configuration.
+        driver.join(&self.work);
+        if self.controller.number != driver.controller.number {
+            self.controller.retire();
+        }
+        // The controller may have given up, and left the change to its successor.
+        driver.recover();
+    }
 }

@@ -69,6 +69,8 @@ pub(crate) const SHARDKV1: &[Test] = &[
     targeted("5X::versions_in_shards", "wrong versions, and unusual keys and values", &["V2", "V1"],
         stale_clients::versions_in_shards),
     targeted("5X::slow_move", "a move that lasts 30 s", &["M11", "M8"], stale_clients::slow_move),
+    targeted("5X::silent_source", "a group is down when its frozen shards should be deleted", &["M3", "M12"],
+        stale_clients::silent_source),
     targeted("5X::lost_replies", "a controller loses its replies", &["G1", "M5"],
         stale_controllers::lost_replies),
     targeted("5X::rival_controllers", "two configurations for one number", &["G1", "M4"],
