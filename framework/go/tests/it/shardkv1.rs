@@ -44,7 +44,7 @@ fn edition_2025_passes_every_test() {
         .passes()
         .says("5A    5A         14      14")
         .says("5C    5C          7       7")
-        .says("in 41 runs of shardkv1")
+        .says("in 42 runs of shardkv1")
         .lacks("Warnings");
 }
 
@@ -69,7 +69,7 @@ fn a_controller_may_move_in_parallel_and_delete_after_it_has_published() {
     with_parallel_moves()
         .edit(delete, "")
         .edit(PUBLISH, &format!("{PUBLISH}; {delete_all}"))
-        .run(&format!("{TARGETED_AT_CONTROLLERS} former_owner silent_source recover_ctrler"))
+        .run(&format!("{TARGETED_AT_CONTROLLERS} former_owner silent_source restart_during_change recover_ctrler"))
         .passes();
 }
 
@@ -188,6 +188,11 @@ fn the_constructor_resets_the_restored_owners() {
         .says("if group == 1 { kv.takeFirstShards(group) }")
         .says("group 1 answers DeleteShard with Num 2")
         .says("give group 1 its shards before `MakeRSM`");
+    finds(
+        &solution,
+        "restart_during_change",
+        "a read lacks a write that was acknowledged before it",
+    );
 }
 
 #[test]
@@ -235,6 +240,15 @@ fn an_install_with_the_same_number_overwrites_later_writes() {
     finds(&solution, "late_move", "a read lacks a write that was acknowledged before it")
         .says("left the state")
         .says("in `install`");
+}
+
+#[test]
+fn a_pause_reaches_the_installs_of_a_controller_that_polls_the_store() {
+    let solution = edit("if num > s.Num {", "if num >= s.Num {").edit(
+        "reply, _ := c.groups.Ask(",
+        "c.Query(); c.Query(); c.Query(); reply, _ := c.groups.Ask(",
+    );
+    solution.run("late_move --runs 4").exits(1).says("4 of 4 runs");
 }
 
 #[test]

@@ -97,13 +97,17 @@ impl Driver {
 
     /// Writes enough to each group with a shard that its servers make a snapshot, if they do above `bytes`.
     pub(super) fn force_snapshots(&mut self, bytes: usize) {
-        const WRITES: usize = 12;
         let config = self.config();
         for group in config.groups {
-            let Some(shard) = config.owners.iter().position(|it| *it == group) else { continue };
-            let key = key_in(shard, "filler");
-            (0..WRITES).for_each(|_| self.write(&key, bytes / 5));
+            if let Some(shard) = config.owners.iter().position(|it| *it == group) {
+                self.fill_log(&key_in(shard, "filler"), bytes);
+            }
         }
+    }
+
+    /// Adds more than `bytes` to the log of the owner of `key`.
+    pub(super) fn fill_log(&mut self, key: &str, bytes: usize) {
+        (0..12).for_each(|_| self.write(key, bytes / 5));
         self.sleep_ms(300); // The followers execute these puts too.
     }
 

@@ -30,6 +30,21 @@ impl Calls {
             self.count += 1;
         }
     }
+
+    fn have_reached(&self, point: Point) -> bool {
+        match point {
+            Point::Call(nth) => nth <= self.count,
+            Point::Move(nth) => nth <= self.to_groups.len(),
+        }
+    }
+}
+
+/// The call at which a controller pauses. The first one has the number 1.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Point {
+    Call(usize),
+    /// Only the calls to groups count, however often the controller asks the store in between.
+    Move(usize),
 }
 
 /// How a pause ends.
@@ -41,7 +56,7 @@ pub(super) enum Resumption {
     Lost,
 }
 
-/// Holds all calls of a controller, from its nth one on.
+/// Holds all calls of a controller, from some point on.
 pub(super) struct Pause {
     service: Service,
     pub(super) client: usize,
@@ -50,8 +65,8 @@ pub(super) struct Pause {
 }
 
 impl Pause {
-    /// Counts the calls of `controller` from now on. The first one has the number 1.
-    pub(super) fn at_call(service: &Service, controller: &Controller, nth: usize) -> Self {
+    /// Counts the calls of `controller` from now on.
+    pub(super) fn at(service: &Service, controller: &Controller, point: Point) -> Self {
         let calls = Arc::new(Mutex::new(Calls::default()));
         let counted = calls.clone();
         let hold = service.hold(controller.number, move |group, message| {
@@ -60,18 +75,22 @@ impl Pause {
             }
             let mut calls = counted.lock();
             calls.add(group, message.method().method, message.bytes());
-            nth <= calls.count
+            calls.have_reached(point)
         });
         Self { service: service.clone(), client: controller.number, hold, calls }
     }
 
     /// Only counts the calls.
     pub(super) fn never(service: &Service, controller: &Controller) -> Self {
-        Self::at_call(service, controller, usize::MAX)
+        Self::at(service, controller, Point::Call(usize::MAX))
     }
 
     pub(super) fn call_count(&self) -> usize {
         self.calls.lock().count
+    }
+
+    pub(super) fn move_count(&self) -> usize {
+        self.calls.lock().to_groups.len()
     }
 
     /// The number of calls before the first one to a group.
@@ -126,5 +145,7 @@ mod tests {
             calls.add(group, "Call", request);
         }
         assert_eq!((calls.count, calls.count_before_moves), (4, Some(1)));
+        let points = [Point::Call(4), Point::Call(5), Point::Move(2), Point::Move(3)];
+        assert_eq!(points.map(|it| calls.have_reached(it)), [true, false, true, false]);
     }
 }

@@ -14,7 +14,7 @@ use rand::{RngExt, SeedableRng};
 use super::controller::{Change, Controller};
 use super::driver::Driver;
 use super::keys::one_per_shard;
-use super::pause::{Pause, Resumption};
+use super::pause::{Pause, Point, Resumption};
 use super::service::Setup;
 
 const GROUP_COUNT: GroupId = 3;
@@ -153,7 +153,7 @@ impl Trial {
                     format!("the controller on client {} tries {change}", controller.number);
                 if let Some(nth) = pause_at {
                     text += &format!(", and will pause at its call {nth}");
-                    changes.pauses.push_back(Pause::at_call(driver, &controller, nth));
+                    changes.pauses.push_back(Pause::at(driver, &controller, Point::Call(nth)));
                 }
                 driver.describe_step(&text);
                 let recovers = !is_alone;

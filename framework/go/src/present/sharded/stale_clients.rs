@@ -9,6 +9,7 @@ use super::controller::{Change, Controller};
 use super::driver::{Driver, FIRST};
 use super::keys::one_per_shard;
 use super::links::STORE;
+use super::pause::{Pause, Point, Resumption};
 use super::service::{LIMIT, Setup};
 
 const SNAPSHOT_ABOVE: usize = 1000;
@@ -133,6 +134,32 @@ pub(super) fn restored_owners(lab: &Lab) {
             driver.write_all();
             stale.finish(driver);
         }
+    });
+}
+
+/// Goal: the same before the change is published. Then every clerk still asks the old owner, even one that
+/// queries again after a short timeout.
+pub(super) fn restart_during_change(lab: &Lab) {
+    with_two_groups(lab, WITH_SNAPSHOTS, |driver, second| {
+        let join = Change::Join(second);
+        let moved = driver.keys_moved_by(join);
+        let staying = driver.keys.iter().find(|key| !moved.contains(key)).cloned();
+        // With three calls for each shard, that is the last delete.
+        let pause = Pause::at(driver, &driver.controller, Point::Move(3 * moved.len()));
+        let work = driver.controller.begin(move |it| _ = it.try_change(join));
+        pause.reach(&work);
+        driver.fill_log(&staying.expect("half of the shards stay"), SNAPSHOT_ABOVE);
+        driver.restart(FIRST);
+        driver.group(FIRST).leader();
+
+        let begin_get = |key: String| driver.begin(driver.client(), move |it| drop(it.get(&key)));
+        let readers: Vec<_> = moved.into_iter().map(begin_get).collect();
+        driver.sleep_ms(1000);
+        pause.end(Resumption::Late);
+        driver.join(&work);
+        driver.recover();
+        driver.finish(readers);
+        driver.write_all();
     });
 }
 

@@ -10,38 +10,41 @@ use parking_lot::Mutex;
 
 use super::controller::{Change, Controller};
 use super::driver::{Driver, FIRST};
-use super::pause::{Pause, Resumption};
+use super::pause::{Pause, Point, Resumption};
 use super::service::{LIMIT, Setup};
 use super::stale_clients::with_two_groups;
 
 /// These tests have many rounds, and snapshots keep their logs short.
 const SNAPSHOT_ABOVE: usize = 3000;
 const SETUP: Setup = Setup::RELIABLE.with_snapshots(SNAPSHOT_ABOVE);
+/// The most calls before the first move at which a test pauses a controller.
+const FIRST_CALLS_MAX: usize = 8;
 
 /// A controller that was paused in its work, unless that has ended sooner.
 struct Interrupted {
     controller: Controller,
+    point: Point,
     pause: Pause,
     work: Pending<()>,
 }
 
 impl Interrupted {
-    /// Lets `controller` do `work` until its `nth` call.
-    fn at_call(
+    /// Lets `controller` do `work` until it reaches `point`.
+    fn at(
         driver: &Driver,
         controller: Controller,
-        nth: usize,
+        point: Point,
         work: impl FnOnce(&Controller) + Send + 'static,
     ) -> Self {
-        let pause = Pause::at_call(driver, &controller, nth);
+        let pause = Pause::at(driver, &controller, point);
         let work = controller.begin(work);
         pause.reach(&work);
-        Self { controller, pause, work }
+        Self { controller, point, pause, work }
     }
 
-    /// Lets a new controller make `change` until its `nth` call.
-    fn in_change(driver: &Driver, change: Change, nth: usize) -> Self {
-        Self::at_call(driver, driver.successor(), nth, move |it| _ = it.try_change(change))
+    /// Lets a new controller make `change` until it reaches `point`.
+    fn in_change(driver: &Driver, change: Change, point: Point) -> Self {
+        Self::at(driver, driver.successor(), point, move |it| _ = it.try_change(change))
     }
 
     /// Lets the controller go on for a while. It need not return: many wait forever once they are replaced.
@@ -64,6 +67,7 @@ impl Interrupted {
 /// The calls of a join without faults.
 struct Census {
     count: usize,
+    moves: usize,
     before_moves: usize,
 }
 
@@ -73,33 +77,35 @@ impl Census {
         let controller = driver.successor();
         let counter = Pause::never(driver, &controller);
         controller.try_change(Change::Join(group));
-        let census =
-            Self { count: counter.call_count(), before_moves: counter.count_before_moves() };
+        let census = Self {
+            count: counter.call_count(),
+            moves: counter.move_count(),
+            before_moves: counter.count_before_moves(),
+        };
         controller.check_published();
         controller.retire();
         census
     }
 
-    /// The calls at which to pause: the first and the last ones, which go to the store, and some moves.
-    fn sample(&self, driver: &Driver) -> BTreeSet<usize> {
-        const ENDS: usize = 5;
+    /// The points at which to pause: the first and the last calls, which go to the store, and some moves.
+    fn sample(&self, driver: &Driver) -> Vec<Point> {
+        const LAST: usize = 5;
+        let first = 1..=self.before_moves.min(FIRST_CALLS_MAX);
+        let last = self.count.saturating_sub(LAST) + 1..=self.count;
         // Six shards take three calls each. So this reaches each kind of call, whether the shards move
         // one after the other or in phases.
-        let stride = 4.max(self.count / 6);
-        let spread = (driver.random(1..=stride)..=self.count).step_by(stride);
-        let ends = (1..=self.count).filter(|nth| *nth <= ENDS || self.count < nth + ENDS);
-        spread.chain(ends).collect()
+        let stride = 4.max(self.moves / 6);
+        let moves = (driver.random(1..=stride)..=self.moves).step_by(stride);
+        first.chain(last).map(Point::Call).chain(moves.map(Point::Move)).collect()
     }
-}
-
-fn any_resumption(driver: &Driver) -> Resumption {
-    if driver.chance(500) { Resumption::Late } else { Resumption::Lost }
 }
 
 /// Lets clients write, and then lets `old` go on. It must not change any value, nor block any shard.
 fn check_harmless(driver: &mut Driver, old: Interrupted) {
     driver.write_all();
-    old.resume(driver, any_resumption(driver));
+    // A lost move does no harm, but a lost put may end as `ErrMaybe`.
+    let is_lost = matches!(old.point, Point::Call(_)) && driver.chance(500);
+    old.resume(driver, if is_lost { Resumption::Lost } else { Resumption::Late });
     driver.recover();
     driver.replace_clerk();
     driver.read_all();
@@ -116,18 +122,19 @@ fn take_over(driver: &Driver, old: &Interrupted) {
 /// change. Its requests have the latest `Num`, and older data.
 pub(super) fn late_move(lab: &Lab) {
     with_two_groups(lab, SETUP, |driver, second| {
-        for nth in Census::take(driver, second).sample(driver) {
-            let old = Interrupted::in_change(driver, Change::toggle(second, &driver.config()), nth);
+        for point in Census::take(driver, second).sample(driver) {
+            let old =
+                Interrupted::in_change(driver, Change::toggle(second, &driver.config()), point);
             take_over(driver, &old);
             check_harmless(driver, old);
         }
     });
 }
 
-/// Pauses a change at call `nth`. Other controllers finish that change, and then undo it.
-fn overtake(driver: &Driver, group: GroupId, nth: usize) -> Interrupted {
+/// Pauses a change at `point`. Other controllers finish that change, and then undo it.
+fn overtake(driver: &Driver, group: GroupId, point: Point) -> Interrupted {
     let change = Change::toggle(group, &driver.config());
-    let old = Interrupted::in_change(driver, change, nth);
+    let old = Interrupted::in_change(driver, change, point);
     take_over(driver, &old);
     driver.insist_on(change);
     driver.insist_on(change.reverse());
@@ -137,8 +144,8 @@ fn overtake(driver: &Driver, group: GroupId, nth: usize) -> Interrupted {
 /// Goal: the same after one more change. Its requests have an old `Num`, and its configuration is old.
 pub(super) fn late_publication(lab: &Lab) {
     with_two_groups(lab, SETUP, |driver, second| {
-        for nth in Census::take(driver, second).sample(driver) {
-            let old = overtake(driver, second, nth);
+        for point in Census::take(driver, second).sample(driver) {
+            let old = overtake(driver, second, point);
             check_harmless(driver, old);
         }
     });
@@ -147,9 +154,9 @@ pub(super) fn late_publication(lab: &Lab) {
 /// Goal: the groups still refuse an old `Num` after they have restarted from snapshots.
 pub(super) fn late_move_after_restart(lab: &Lab) {
     with_two_groups(lab, SETUP, |driver, second| {
-        let first_move = Census::take(driver, second).before_moves + 1;
-        for nth in first_move..first_move + 3 {
-            let old = overtake(driver, second, nth);
+        driver.insist_on(Change::Join(second));
+        for nth in 1..=3 {
+            let old = overtake(driver, second, Point::Move(nth));
             driver.force_snapshots(SNAPSHOT_ABOVE);
             [FIRST, second].into_iter().for_each(|group| driver.restart(group));
             check_harmless(driver, old);
@@ -160,11 +167,10 @@ pub(super) fn late_move_after_restart(lab: &Lab) {
 /// Goal: a controller that was paused anywhere in `InitController` does no harm after two more changes.
 pub(super) fn late_recovery(lab: &Lab) {
     with_two_groups(lab, SETUP, |driver, second| {
-        let census = Census::take(driver, second);
-        for nth in census.sample(driver) {
+        for point in Census::take(driver, second).sample(driver) {
             let change = Change::toggle(second, &driver.config());
-            Interrupted::in_change(driver, change, census.before_moves + 1).abandon();
-            let old = Interrupted::at_call(driver, driver.controller(), nth, Controller::recover);
+            Interrupted::in_change(driver, change, Point::Move(1)).abandon();
+            let old = Interrupted::at(driver, driver.controller(), point, Controller::recover);
             driver.insist_on(change);
             driver.insist_on(change.reverse());
             check_harmless(driver, old);
@@ -178,11 +184,12 @@ pub(super) fn skipped_config(lab: &Lab) {
     with_two_groups(lab, SETUP, |driver, second| {
         let third = driver.add_group();
         let before_moves = Census::take(driver, second).before_moves;
-        for nth in 2..=before_moves.min(8) {
-            let old = Interrupted::at_call(driver, driver.controller(), nth, Controller::recover);
+        for nth in 2..=before_moves.min(FIRST_CALLS_MAX) {
+            let old =
+                Interrupted::at(driver, driver.controller(), Point::Call(nth), Controller::recover);
             driver.insist_on(Change::toggle(second, &driver.config()));
             let open = Change::toggle(third, &driver.config());
-            Interrupted::in_change(driver, open, before_moves + 1).abandon();
+            Interrupted::in_change(driver, open, Point::Move(1)).abandon();
             old.resume(driver, Resumption::Late);
             driver.insist_on(open);
             driver.replace_clerk();
@@ -197,12 +204,16 @@ pub(super) fn rival_controllers(lab: &Lab) {
     with_two_groups(lab, SETUP, |driver, second| {
         let third = driver.add_group();
         let census = Census::take(driver, second);
-        for nth in 1..=census.before_moves.min(8) {
+        for nth in 1..=census.before_moves.min(FIRST_CALLS_MAX) {
             for resumption in [Resumption::Lost, Resumption::Late] {
                 let config = driver.config();
-                let loser = Interrupted::in_change(driver, Change::toggle(second, &config), nth);
+                let loser = Interrupted::in_change(
+                    driver,
+                    Change::toggle(second, &config),
+                    Point::Call(nth),
+                );
                 // The winner has moved about one shard.
-                let pause_at = census.before_moves + driver.random(4..=6);
+                let pause_at = Point::Move(driver.random(4..=6));
                 let winner =
                     Interrupted::in_change(driver, Change::toggle(third, &config), pause_at);
                 loser.resume(driver, resumption);

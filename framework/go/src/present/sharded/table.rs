@@ -58,6 +58,8 @@ pub(crate) const SHARDKV1: &[Test] = &[
         stale_clients::former_owner),
     targeted("5X::restored_owners", "owners after a restart from a snapshot", &["M9", "M3"],
         stale_clients::restored_owners).needing(&[Snapshots]),
+    targeted("5X::restart_during_change", "owners after a restart in the middle of a change", &["M9", "M3"],
+        stale_clients::restart_during_change).needing(&[Snapshots]),
     targeted("5X::installed_owners", "owners after a leader's snapshot", &["M9", "M3"],
         stale_clients::installed_owners).needing(&[Snapshots]),
     targeted("5X::departed_group", "requests to a group that is gone", &["M11"],
