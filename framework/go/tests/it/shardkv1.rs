@@ -188,11 +188,9 @@ fn the_constructor_resets_the_restored_owners() {
         .says("if group == 1 { kv.takeFirstShards(group) }")
         .says("group 1 answers DeleteShard with Num 2")
         .says("give group 1 its shards before `MakeRSM`");
-    finds(
-        &solution,
-        "restart_during_change",
-        "a read lacks a write that was acknowledged before it",
-    );
+    finds(&solution, "restart_during_change", "a group answers for a shard that it has given away")
+        .says("it has confirmed DeleteShard at")
+        .says("in `StartServerShardGrp`");
 }
 
 #[test]

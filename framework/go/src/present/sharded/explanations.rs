@@ -14,12 +14,15 @@ use labrt_host::{Place, now};
 use super::keys::shard_of;
 use super::links::STORE;
 use super::notes::{Call, Record};
-use crate::adapter::Program;
+use crate::adapter::{Program, ShardConfig};
 
 /// A clerk that has not called a group for this long has stopped asking it.
 const RECENTLY: Duration = Duration::from_secs(10);
 /// The test may learn of a configuration this much later than a clerk.
 const QUERY_LAG: Duration = Duration::from_secs(1);
+
+/// A call of `Restore` this soon after a server's start belongs to that start.
+const START_TIME: Duration = Duration::from_millis(50);
 
 /// A violation whose steps are at the servers of `group`.
 pub(super) struct Explained {
@@ -32,11 +35,6 @@ fn source(place: Place) -> Option<String> {
 }
 
 impl Call {
-    /// The time of the reply, or else that of the request.
-    fn at(&self) -> Duration {
-        self.reply.as_ref().map_or(self.sent, |(at, _)| *at)
-    }
-
     fn step(&self) -> WitnessedStep {
         let Self { client, group, server, method, .. } = *self;
         let name = match group {
@@ -98,20 +96,14 @@ impl Record {
             .find(|it| it.call.client == operation.client && it.called == operation.call)?
             .call;
         let shard = shard_of(&operation.key);
-        let first = self.configs.iter().rposition(|(at, _)| *at <= call.at())?;
-        let mut current =
-            self.configs[first..].iter().take_while(|(at, _)| *at < call.at() + QUERY_LAG);
-        if current.any(|(_, config)| config.owners[shard] == call.group) {
-            return None;
-        }
-        let config = &self.configs[first].1;
+        let why = self.other_owner(shard, call).or_else(|| {
+            let deletion = self.deletion(shard, call)?;
+            Some(format!("it has confirmed {} at {}", deletion.method, seconds(deletion.at())))
+        })?;
+        let request = operation.request.describe(&operation.key);
         let expected = format!(
-            "group {} to refuse {} of client {}: configuration {} gives its shard to group {}",
-            call.group,
-            operation.request.describe(&operation.key),
-            operation.client,
-            config.number,
-            config.owners[shard]
+            "group {} to refuse {request} of client {}: {why}",
+            call.group, operation.client
         );
         let seen = format!("it answered at {}, and {}", seconds(call.at()), violation.seen);
         Some(self.explain_state(
@@ -119,6 +111,18 @@ impl Record {
             shard,
             call,
         ))
+    }
+
+    /// Says which group owned `shard` when `call` was answered, unless that may be the called one.
+    fn other_owner(&self, shard: usize, call: &Call) -> Option<String> {
+        let first = self.configs.iter().rposition(|(at, _)| *at <= call.at())?;
+        let mut current =
+            self.configs[first..].iter().take_while(|(at, _)| *at < call.at() + QUERY_LAG);
+        if current.any(|(_, config)| config.owners[shard] == call.group) {
+            return None;
+        }
+        let ShardConfig { number, owners, .. } = &self.configs[first].1;
+        Some(format!("configuration {number} gives its shard to group {}", owners[shard]))
     }
 
     /// Explains a controller that does not return, although a leader or the store still answers it.
@@ -183,11 +187,6 @@ impl Record {
         Some(Explained { violation: violation.clone().after_steps(steps), group: last.group })
     }
 
-    /// The last call of a controller about `shard` that the group of `call` had answered by then.
-    fn last_move(&self, shard: usize, call: &Call) -> Option<&Call> {
-        self.moves.get(&(shard, call.group))?.iter().rfind(|it| it.at() <= call.at())
-    }
-
     /// Adds the last steps that can have changed the state of `shard` at the server that answered `call`.
     fn explain_state(&self, violation: Violation, shard: usize, call: &Call) -> Explained {
         let Call { group, server, .. } = *call;
@@ -200,14 +199,15 @@ impl Record {
         });
         let is_restore_last = restore.as_ref().map(|it| it.at) > last_move.as_ref().map(|it| it.at);
         // The constructor goes on after `Restore`, and may undo its work.
+        let is_just_before = |at: &Duration| {
+            restore.as_ref().is_some_and(|it| (*at..*at + START_TIME).contains(&it.at))
+        };
         let starts = self.starts.get(&(group, server)).into_iter().flatten();
-        let restart =
-            starts.copied().find(|at| restore.as_ref().is_some_and(|it| it.at == *at)).map(|at| {
-                let text =
-                    format!("at {}, server {server} of group {group} restarted", seconds(at));
-                let source = Program::get().spec.description.last_line_of("StartServerShardGrp");
-                WitnessedStep { server, at, text, source }
-            });
+        let restart = starts.copied().rfind(is_just_before).map(|at| {
+            let text = format!("at {}, server {server} of group {group} restarted", seconds(at));
+            let source = Program::get().spec.description.last_line_of("StartServerShardGrp");
+            WitnessedStep { server, at, text, source }
+        });
         let mut steps: Vec<_> = last_move.into_iter().chain(restart).chain(restore).collect();
         // A report quotes the last step of this list first.
         steps.sort_by_key(|step| step.at);

@@ -51,7 +51,7 @@ pub(super) struct Call {
     pub(super) is_delivered: bool,
 }
 
-/// A get or a put that has ended with the reply of a group other than the owner of its key.
+/// A get or a put that has ended with the reply of a group that may no longer have its key.
 pub(super) struct ForeignAnswer {
     /// The time at which the operation was called.
     pub(super) called: Duration,
@@ -82,6 +82,11 @@ pub(super) struct Record {
 }
 
 impl Call {
+    /// The time of the reply, or else that of the request.
+    pub(super) fn at(&self) -> Duration {
+        self.reply.as_ref().map_or(self.sent, |(at, _)| *at)
+    }
+
     /// The error in the reply, or else the whole reply.
     pub(super) fn outcome(&self) -> Option<String> {
         let reply = Value::new(&self.reply.as_ref()?.1);
@@ -122,6 +127,19 @@ impl Record {
         self.calls.get(&client).into_iter().flatten()
     }
 
+    /// The last call of a controller about `shard` that the group of `call` had answered by then.
+    pub(super) fn last_move(&self, shard: usize, call: &Call) -> Option<&Call> {
+        self.moves.get(&(shard, call.group))?.iter().rfind(|it| it.at() <= call.at())
+    }
+
+    /// The same call, if it has deleted the shard in a change that was not yet published.
+    pub(super) fn deletion(&self, shard: usize, call: &Call) -> Option<&Call> {
+        let is_done = |it: &&Call| it.outcome().is_some_and(|outcome| outcome.contains("OK"));
+        let (published, _) = self.configs.iter().rfind(|(at, _)| *at <= call.at())?;
+        let is_delete = |it: &&Call| it.method.contains("Delete") && *published < it.at();
+        self.last_move(shard, call).filter(is_delete).filter(is_done)
+    }
+
     /// Notes the end of an operation on `key`, which `client` began at the time `called`.
     pub(super) fn end_operation(&mut self, client: usize, key: &str, called: Duration) {
         let owner = self.owner_of(key);
@@ -129,7 +147,11 @@ impl Record {
         // A clerk that asks all servers at once may get a follower's reply last.
         let is_last = |call: &&Call| Some(call.group) == owner || call.is_answered_by_leader();
         let last = self.calls_of(client).filter(is_own).rfind(is_last);
-        if let Some(call) = last.filter(|call| Some(call.group) != owner).cloned() {
+        // A group deletes a shard before the configuration says so.
+        let is_foreign = |call: &&Call| {
+            Some(call.group) != owner || self.deletion(shard_of(key), call).is_some()
+        };
+        if let Some(call) = last.filter(is_foreign).cloned() {
             self.foreign_answers.push(ForeignAnswer { called, call });
         }
     }
