@@ -9,7 +9,7 @@ use crate::figures::Figures;
 use crate::steps;
 
 /// The commit that benchmarks compare with by default: the last release.
-const BASELINE: &str = "ed4e2769";
+const BASELINE: &str = "f6c7a54c";
 
 type Step = steps::Step<fn(&mut Bench<'_>) -> Result<()>>;
 

@@ -9,11 +9,32 @@ use tempfile::NamedTempFile;
 use xshell::{Shell, cmd};
 
 use crate::figures::Figures;
-use crate::setup::{PERF, Toolset};
+use crate::setup::{PERF, TIME, Toolset};
 use crate::shell::{self, ExitCodes, find};
 
 /// One value for the baseline, and then one for the working tree.
 pub(super) type Pair<T> = [T; 2];
+
+/// The resources that a command has used.
+#[derive(Clone, Copy)]
+pub(super) struct Cost {
+    /// The CPU time of all its processes.
+    pub(super) cpu_s: f64,
+    /// The peak resident memory of its largest process.
+    pub(super) peak_bytes: f64,
+}
+
+/// The highest accepted ratios of a [`Cost`] to the baseline's.
+#[derive(Clone, Copy)]
+pub(super) struct Target {
+    pub(super) time: f64,
+    pub(super) memory: f64,
+}
+
+impl Target {
+    /// No worse than the baseline, with margins for noise.
+    pub(super) const NO_WORSE: Self = Target { time: 1.05, memory: 1.2 };
+}
 
 pub(super) struct Bench<'a> {
     pub(super) sh: &'a Shell,
@@ -60,6 +81,18 @@ impl<'a> Bench<'a> {
         println!("  {}", self.compare(&self.baseline.clone(), what, seconds, target));
     }
 
+    /// Like `report`, with the peak memory too.
+    pub(super) fn report_cost(&mut self, what: &str, costs: Pair<Cost>, target: Target) {
+        let Cost { cpu_s, peak_bytes } = costs[1];
+        self.figures.fact(what, format!("{cpu_s:.1} CPU s, {:.0} MB", peak_bytes / 1e6));
+        let baseline = self.baseline.clone();
+        let time = self.compare(&baseline, what, costs.map(|it| it.cpu_s), target.time);
+        let of_memory = format!("the memory of {what}");
+        let memory =
+            self.compare(&baseline, &of_memory, costs.map(|it| it.peak_bytes), target.memory);
+        println!("  time: {time}\n  memory: {memory}");
+    }
+
     /// Like `report`, for a size in bytes. The target is missed if the size grows by more than
     /// `added_max`.
     pub(super) fn report_growth(&mut self, what: &str, bytes: Pair<f64>, added_max: f64) {
@@ -102,13 +135,33 @@ pub(super) fn alternate(
     rounds: usize,
     measure: impl Fn(&Shell) -> Result<f64>,
 ) -> Result<Pair<f64>> {
+    Ok(samples(sides, rounds, measure)?.map(median))
+}
+
+/// Like [`alternate`], with one median for the time and one for the memory.
+pub(super) fn alternate_costs(
+    sides: &Pair<Shell>,
+    rounds: usize,
+    measure: impl Fn(&Shell) -> Result<Cost>,
+) -> Result<Pair<Cost>> {
+    Ok(samples(sides, rounds, measure)?.map(|costs| Cost {
+        cpu_s: median(costs.iter().map(|it| it.cpu_s).collect()),
+        peak_bytes: median(costs.iter().map(|it| it.peak_bytes).collect()),
+    }))
+}
+
+fn samples<T>(
+    sides: &Pair<Shell>,
+    rounds: usize,
+    measure: impl Fn(&Shell) -> Result<T>,
+) -> Result<Pair<Vec<T>>> {
     let mut samples = [Vec::new(), Vec::new()];
     for _ in 0..rounds {
         for (side, samples) in sides.iter().zip(&mut samples) {
             samples.push(measure(side)?);
         }
     }
-    Ok(samples.map(median))
+    Ok(samples)
 }
 
 pub(super) fn median(mut samples: Vec<f64>) -> f64 {
@@ -116,20 +169,26 @@ pub(super) fn median(mut samples: Vec<f64>) -> f64 {
     samples[samples.len() / 2]
 }
 
-/// Runs a shell command that must succeed, and returns its CPU time. This uses perf, because `time`
-/// misses the processes that end with their sandbox.
 pub(super) fn cpu_seconds(sh: &Shell, script: &str) -> Result<f64> {
-    Toolset::Bench.require_only(sh, &[PERF])?;
+    Ok(cost(sh, script)?.cpu_s)
+}
+
+/// Runs a shell command that must succeed. The CPU time comes from perf, because `time` misses the
+/// processes that end with their sandbox.
+pub(super) fn cost(sh: &Shell, script: &str) -> Result<Cost> {
+    Toolset::Bench.require_only(sh, &[PERF, TIME])?;
     eprintln!("{}$ {script}", sh.current_dir().display());
     let counters = NamedTempFile::new()?.into_temp_path();
-    cmd!(
-        sh,
-        "perf stat --event task-clock --field-separator , --output {counters} sh -ec {script}"
-    )
-    .env("LC_ALL", "C")
-    .env_remove("CARGO_INCREMENTAL")
-    .read_expecting(&[0])?;
-    parse_task_clock(&sh.read_file(&counters)?)
+    let peak = NamedTempFile::new()?.into_temp_path();
+    cmd!(sh, "perf stat --event task-clock --field-separator , --output {counters}")
+        .args(["time", "--format", "%M", "--output"])
+        .arg(&peak)
+        .args(["sh", "-ec", script])
+        .env("LC_ALL", "C")
+        .env_remove("CARGO_INCREMENTAL")
+        .read_expecting(&[0])?;
+    let peak_kib: f64 = sh.read_file(&peak)?.trim().parse()?;
+    Ok(Cost { cpu_s: parse_task_clock(&sh.read_file(&counters)?)?, peak_bytes: peak_kib * 1024. })
 }
 
 /// Reads the CPU seconds from perf's output. Older versions of perf print milliseconds, and newer

@@ -7,12 +7,9 @@ use std::path::PathBuf;
 use anyhow::Result;
 use xshell::{Shell, cmd};
 
-use super::driver::{Bench, Pair, alternate, cpu_seconds};
+use super::driver::{Bench, Cost, Pair, Target, alternate_costs, cost};
 use crate::cargo::{self, JSON};
 use crate::shell::{self, edit};
-
-/// The highest accepted ratio: no slower than the baseline, with a margin for noise.
-const TARGET: f64 = 1.05;
 
 fn hand_outs(bench: &Bench<'_>) -> Result<Pair<Shell>> {
     let trees = bench.trees()?;
@@ -38,27 +35,27 @@ fn compare(
     bench: &mut Bench<'_>,
     what: &str,
     rounds: usize,
-    measure: impl Fn(&Shell) -> Result<f64>,
+    measure: impl Fn(&Shell) -> Result<Cost>,
 ) -> Result<()> {
-    let seconds = alternate(&hand_outs(bench)?, rounds, measure)?;
-    bench.report(what, seconds, TARGET);
+    let costs = alternate_costs(&hand_outs(bench)?, rounds, measure)?;
+    bench.report_cost(what, costs, Target::NO_WORSE);
     Ok(())
 }
 
 pub(super) fn first_test(bench: &mut Bench<'_>) -> Result<()> {
     compare(bench, "a hand-out's first `cargo test 2A`", 1, |lab| {
         lab.remove_path("target")?;
-        cpu_seconds(lab, "cargo test 2A")
+        cost(lab, "cargo test 2A")
     })
 }
 
 pub(super) fn next_test(bench: &mut Bench<'_>) -> Result<()> {
     compare(bench, "`cargo test 2A` after a change in `raft/src`", 5, |lab| {
-        cpu_seconds(lab, "cargo test 2A")?;
+        cost(lab, "cargo test 2A")?;
         let source = lab.read_file("raft/src/lib.rs")?;
         let change = format!("pub const CHANGE_{}: u8 = 0;\n", source.len());
         lab.write_file("raft/src/lib.rs", source + &change)?;
-        cpu_seconds(lab, "cargo test 2A")
+        cost(lab, "cargo test 2A")
     })
 }
 
@@ -69,8 +66,8 @@ pub(super) fn failure(bench: &mut Bench<'_>) -> Result<()> {
         let term_check = "term_at(majority_index) != self.current_term";
         edit(lab, "raft/src/commit.rs", term_check, "term_at(majority_index) == 0")?;
         edit(lab, "kvraft/src/store.rs", "push_str(&value)", "push_str(&value.repeat(2))")?;
-        cpu_seconds(lab, "cargo test --no-run")?;
-        cpu_seconds(
+        cost(lab, "cargo test --no-run")?;
+        cost(
             lab,
             "cargo test --test battery -- --seed 1 --exact 2X::figure8_steps 3A::unreliable \
              3A::persist_partition_unreliable_linearizable | grep '0 passed; 3 failed'",
@@ -78,23 +75,23 @@ pub(super) fn failure(bench: &mut Bench<'_>) -> Result<()> {
     })
 }
 
-fn grade(lab: &Shell, arguments: &str) -> Result<f64> {
+fn grade(lab: &Shell, arguments: &str) -> Result<Cost> {
     lab.remove_path("../results")?;
     let flags = "--grading ../tree/tests/grading.toml --seed 1 --out ../results";
-    cpu_seconds(lab, &format!("./grade.sh ../ann.tar {arguments} {flags}"))
+    cost(lab, &format!("./grade.sh ../ann.tar {arguments} {flags}"))
 }
 
 pub(super) fn self_check(bench: &mut Bench<'_>) -> Result<()> {
     compare(bench, "a student's first self-check, after `./grade.sh`", 5, |lab| {
         lab.remove_path("target/grading")?;
-        cpu_seconds(lab, "./grade.sh 2A --clock virtual")?;
+        cost(lab, "./grade.sh 2A --clock virtual")?;
         grade(lab, "2A 2B --clock virtual")
     })
 }
 
 /// Measures a grading without the build of the optimised framework, which an instructor does only
 /// once for all submissions.
-fn grade_as_instructor(lab: &Shell, arguments: &str) -> Result<f64> {
+fn grade_as_instructor(lab: &Shell, arguments: &str) -> Result<Cost> {
     grade(lab, "2A::initial_election --clock virtual --runs 1 --profile release")?;
     grade(lab, arguments)
 }
@@ -114,7 +111,7 @@ pub(super) fn stress(bench: &mut Bench<'_>) -> Result<()> {
         let stress = |runs: u32| {
             lab.remove_path("../results")?;
             let flags = format!("--runs {runs} --out ../results");
-            cpu_seconds(lab, &format!("./grade.sh stress 2A 2B 2C 2D {flags}"))
+            cost(lab, &format!("./grade.sh stress 2A 2B 2C 2D {flags}"))
         };
         stress(1)?; // warm-up, which builds the grader and the battery
         stress(20)
@@ -136,7 +133,7 @@ fn run_parts(bench: &mut Bench<'_>, parts: &str, seeds: u32) -> Result<()> {
     compare(bench, &format!("{seeds} seeds of {parts}, in a release build"), 3, |lab| {
         let _battery = lab.push_env("BATTERY", release_battery(lab)?);
         let run = format!("\"$BATTERY\" --in-process --seed $seed --exact {tests}");
-        cpu_seconds(lab, &format!("for seed in $(seq {seeds}); do {run}; done"))
+        cost(lab, &format!("for seed in $(seq {seeds}); do {run}; done"))
     })
 }
 
