@@ -97,8 +97,8 @@ fn a_missing_field_accuses_nobody() {
         solution
             .run("rejoin snapshot_install 2X")
             .passes()
-            .says(&format!("2X::{skipped}"))
-            .lacks("2X::stalled_threads")
+            .says(&format!("2X::{skipped},"))
+            .lacks("2X::stalled_threads,")
             .lacks("cannot read the messages")
             .lacks("Warnings");
         solution.run("snapshot_install --replay").passes().lacks("warning");
