@@ -6,7 +6,10 @@
 //! A disk writes a block of 512 bytes atomically. So after a crash, each block of the last save is
 //! either valid or still zero, and anything else is corruption.
 
-use std::fmt;
+use std::io::Cursor;
+use std::{fmt, iter};
+
+use bytes::Buf;
 
 use super::tail::Tail;
 
@@ -17,6 +20,9 @@ const PAYLOAD_BYTES: usize = BLOCK_BYTES - 8;
 const MAGIC: &[u8; 16] = b"raftlab kv data\n";
 /// A save begins with four lengths.
 const LENGTHS_BYTES: usize = 32;
+
+/// A block as the file has it.
+pub(super) type SealedBlock = [u8; BLOCK_BYTES];
 
 /// The server that a file belongs to.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -111,11 +117,15 @@ impl<'a> Save<'a> {
     }
 
     /// Encodes the blocks of save `number` of a file, starting at block `place`.
-    pub(super) fn encode(&self, number: u32, place: usize) -> Vec<u8> {
+    pub(super) fn encode(
+        &self,
+        number: u32,
+        place: usize,
+    ) -> impl ExactSizeIterator<Item = SealedBlock> + use<'a> {
         let lengths = self.0.iter().flat_map(|change| [change.kept, change.added.len()]);
-        let mut payload: Vec<u8> = lengths.flat_map(|bytes| (bytes as u64).to_le_bytes()).collect();
-        self.0.iter().for_each(|change| payload.extend_from_slice(change.added));
-        seal(&payload, number, place)
+        let lengths: Vec<u8> = lengths.flat_map(|bytes| (bytes as u64).to_le_bytes()).collect();
+        let [raft_state, snapshot] = &self.0;
+        seal(Cursor::new(lengths).chain(raft_state.added).chain(snapshot.added), number, place)
     }
 
     /// Reads a save that follows `old`. `None` if it is incomplete or cannot follow.
@@ -133,22 +143,25 @@ impl<'a> Save<'a> {
     }
 }
 
-/// A new file with `contents` as save 1, and at least `spare_blocks` for later saves. Also returns
-/// the number of the first spare block.
-pub(super) fn new_file(owner: Owner, contents: &Contents, spare_blocks: usize) -> (Vec<u8>, usize) {
+/// The blocks of a new file with `contents` as save 1, and at least `spare_blocks` for later saves.
+/// Also returns the number of the first spare block.
+pub(super) fn new_file(
+    owner: Owner,
+    contents: &Contents,
+    spare_blocks: usize,
+) -> (impl Iterator<Item = SealedBlock>, usize) {
     let nothing = Contents::default();
     let first = Save::between(&nothing, &contents.raft_state, &contents.snapshot).encode(1, 1);
-    let used_blocks = 1 + first.len() / BLOCK_BYTES;
+    let used_blocks = 1 + first.len();
     // The spare space grows with the contents, so that large contents are not copied more often.
-    let file_bytes = (used_blocks + spare_blocks.max(used_blocks)) * BLOCK_BYTES;
+    let spare_blocks = spare_blocks.max(used_blocks);
+    let file_bytes = (used_blocks + spare_blocks) * BLOCK_BYTES;
 
     let fields = [FORMAT, file_bytes as u64, owner.me, owner.server_count, owner.peers_checksum];
     let mut header = MAGIC.to_vec();
     header.extend(fields.into_iter().flat_map(u64::to_le_bytes));
-    let mut file = vec![0; file_bytes];
-    file[..BLOCK_BYTES].copy_from_slice(&seal(&header, 0, 0));
-    file[BLOCK_BYTES..][..first.len()].copy_from_slice(&first);
-    (file, used_blocks)
+    let spare = iter::repeat_n([0; BLOCK_BYTES], spare_blocks);
+    (seal(Cursor::new(header), 0, 0).chain(first).chain(spare), used_blocks)
 }
 
 /// The owner of a file, and its contents after the last complete save.
@@ -198,17 +211,22 @@ struct Block<'a> {
     save: u32,
 }
 
-/// Splits `payload` into the blocks of `save`, the first of which is block `place` of the file.
-pub(super) fn seal(payload: &[u8], save: u32, place: usize) -> Vec<u8> {
-    let mut blocks = Vec::new();
-    for (place, piece) in (place..).zip(payload.chunks(PAYLOAD_BYTES)) {
-        let mut block = [0; BLOCK_BYTES - 4];
-        block[..piece.len()].copy_from_slice(piece);
-        block[PAYLOAD_BYTES..].copy_from_slice(&save.to_le_bytes());
-        blocks.extend_from_slice(&block);
-        blocks.extend_from_slice(&checksum(&block, place));
-    }
-    blocks
+/// Splits `payload` into the blocks of `save`, the first of which is block `place` of the file. Each
+/// block is made when it is needed, so a large save is never copied as a whole.
+pub(super) fn seal(
+    mut payload: impl Buf,
+    save: u32,
+    place: usize,
+) -> impl ExactSizeIterator<Item = SealedBlock> {
+    let end = place + payload.remaining().div_ceil(PAYLOAD_BYTES);
+    (place..end).map(move |place| {
+        let mut block = [0; BLOCK_BYTES];
+        let (checked, sum) = block.split_at_mut(BLOCK_BYTES - 4);
+        payload.copy_to_slice(&mut checked[..payload.remaining().min(PAYLOAD_BYTES)]);
+        checked[PAYLOAD_BYTES..].copy_from_slice(&save.to_le_bytes());
+        sum.copy_from_slice(&checksum(checked, place));
+        block
+    })
 }
 
 /// Checks a whole block. `None` if it was never written.

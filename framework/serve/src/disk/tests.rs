@@ -8,7 +8,7 @@ use proptest::prelude::*;
 use proptest::sample::Index;
 
 use super::folder::DATA_FILE;
-use super::format::{self, BLOCK_BYTES, Contents, Flaw, Save};
+use super::format::{self, BLOCK_BYTES, Contents, Flaw, Save, SealedBlock};
 use super::members_file::MEMBERS_FILE;
 use super::writer::{NEW_FILE, SPARE_BLOCKS};
 use super::{Addresses, Disk, DiskError, Folder, Owner, Tail};
@@ -22,16 +22,21 @@ fn contents(raft_state: &[u8], snapshot: &[u8]) -> Contents {
 /// Builds a file with these saves. Also returns the first block of each save after the first,
 /// followed by the first spare block.
 fn file_of(saves: &[Contents]) -> (Vec<u8>, Vec<usize>) {
-    let (mut file, mut place) = format::new_file(OWNER, &saves[0], 32);
+    let (blocks, mut place) = format::new_file(OWNER, &saves[0], 32);
+    let mut file = bytes_of(blocks);
     let mut places = vec![place];
     for (number, pair) in (2..).zip(saves.windows(2)) {
         let save = Save::between(&pair[0], &pair[1].raft_state, &pair[1].snapshot);
-        let blocks = save.encode(number, place);
+        let blocks = bytes_of(save.encode(number, place));
         file[place * BLOCK_BYTES..][..blocks.len()].copy_from_slice(&blocks);
         place += blocks.len() / BLOCK_BYTES;
         places.push(place);
     }
     (file, places)
+}
+
+fn bytes_of(blocks: impl Iterator<Item = SealedBlock>) -> Vec<u8> {
+    blocks.flatten().collect()
 }
 
 fn erase(file: &mut [u8], block: usize) {
@@ -90,10 +95,11 @@ proptest! {
     #[test]
     fn a_save_with_impossible_lengths_changes_nothing(lengths: [u64; 4], small in 0..4_usize) {
         let first = contents(b"state", b"");
-        let (mut file, place) = format::new_file(OWNER, &first, 4);
+        let (blocks, place) = format::new_file(OWNER, &first, 4);
+        let mut file = bytes_of(blocks);
         let mut lengths = lengths.map(|length| length | 1 << 20);
         lengths[..small].fill(0);
-        let block = format::seal(&lengths.map(u64::to_le_bytes).concat(), 2, place);
+        let block = bytes_of(format::seal(lengths.map(u64::to_le_bytes).as_flattened(), 2, place));
         file[place * BLOCK_BYTES..][..BLOCK_BYTES].copy_from_slice(&block);
         prop_assert_eq!(format::read(&file), Ok((OWNER, first)));
     }
@@ -156,7 +162,7 @@ fn members_of_format_1_open_and_count_only_with_their_data() {
 fn a_later_format_is_named() {
     let (mut file, _) = file_of(&[Contents::default()]);
     file[16] = 2;
-    let header = format::seal(&file[..64], 0, 0);
+    let header = bytes_of(format::seal(&file[..64], 0, 0));
     file[..BLOCK_BYTES].copy_from_slice(&header);
     assert_eq!(format::read(&file), Err(Flaw::Format(2)));
 }

@@ -8,7 +8,7 @@ use serde::{Deserialize, Serialize};
 
 use super::error::DiskError;
 use super::folder::{DATA_FILE, Folder};
-use super::format::{self, BLOCK_BYTES, Save};
+use super::format::{self, BLOCK_BYTES, Save, SealedBlock};
 use super::members_file::MembersFile;
 use super::sync::{sync_file, sync_folder};
 use super::tail::Tail;
@@ -18,6 +18,8 @@ pub(super) const NEW_FILE: &str = "raftlab.data.new";
 /// One MiB of spare blocks. Their zeros are really written, so a later save changes no file system
 /// metadata.
 pub(super) const SPARE_BLOCKS: usize = 2048;
+/// The most blocks in one system call.
+const BATCH_BLOCKS: usize = 512;
 
 /// The work of a disk since its server started.
 #[derive(Clone, Copy, Debug, Default, Serialize, Deserialize)]
@@ -92,39 +94,56 @@ impl Disk {
     /// system calls.
     fn write(&mut self, save: &Save<'_>) -> io::Result<Duration> {
         let blocks = save.encode(self.file.last_save + 1, self.file.used_blocks);
-        let used_blocks = self.file.used_blocks + blocks.len() / BLOCK_BYTES;
+        let block_count = blocks.len();
+        let used_blocks = self.file.used_blocks + block_count;
         if self.file.block_count < used_blocks {
             let (file, writing) = DataFile::create(&self.folder)?;
             self.statistics.written_bytes += (file.block_count * BLOCK_BYTES) as u64;
             self.file = file;
             return Ok(writing);
         }
-        let began = Instant::now();
-        self.file.file.write_all(&blocks)?;
-        sync_file(&self.file.file)?;
+        let writing = write_durably(&self.file.file, blocks)?;
         self.file.used_blocks = used_blocks;
         self.file.last_save += 1;
-        self.statistics.written_bytes += blocks.len() as u64;
-        Ok(began.elapsed())
+        self.statistics.written_bytes += (block_count * BLOCK_BYTES) as u64;
+        Ok(writing)
     }
 }
 
 impl DataFile {
     /// Replaces the folder's file atomically. Also returns the time spent in system calls.
     fn create(folder: &Folder) -> io::Result<(Self, Duration)> {
-        let (bytes, used_blocks) = format::new_file(folder.owner, &folder.contents, SPARE_BLOCKS);
-        let began = Instant::now();
+        let (blocks, used_blocks) = format::new_file(folder.owner, &folder.contents, SPARE_BLOCKS);
         // The name is fixed, so killed processes leave at most one such file.
         let _ = fs::remove_file(folder.path.join(NEW_FILE));
         let mut builder = tempfile::Builder::new();
         let new = builder.prefix(NEW_FILE).rand_bytes(0).tempfile_in(&folder.path)?;
-        new.as_file().write_all(&bytes)?;
-        sync_file(new.as_file())?;
+        let writing = write_durably(new.as_file(), blocks)?;
+        let began = Instant::now();
         let mut file = new.persist(folder.path.join(DATA_FILE))?;
         sync_folder(&folder.path)?;
+        let block_count = file.stream_position()? as usize / BLOCK_BYTES;
         file.seek(SeekFrom::Start((used_blocks * BLOCK_BYTES) as u64))?;
-        let block_count = bytes.len() / BLOCK_BYTES;
-        Ok((Self { file, block_count, used_blocks, last_save: 1 }, began.elapsed()))
+        Ok((Self { file, block_count, used_blocks, last_save: 1 }, writing + began.elapsed()))
+    }
+}
+
+/// Writes `blocks` at the position of `file`, and waits for the disk. Returns the time spent in system
+/// calls.
+fn write_durably(
+    mut file: &File,
+    mut blocks: impl Iterator<Item = SealedBlock>,
+) -> io::Result<Duration> {
+    let mut writing = Duration::ZERO;
+    loop {
+        let batch: Vec<SealedBlock> = blocks.by_ref().take(BATCH_BLOCKS).collect();
+        let began = Instant::now();
+        if batch.is_empty() {
+            sync_file(file)?;
+            return Ok(writing + began.elapsed());
+        }
+        file.write_all(batch.as_flattened())?;
+        writing += began.elapsed();
     }
 }
 
