@@ -50,6 +50,7 @@ fn main() -> ExitCode {
         }
     };
     limits::allow_more_open_files();
+    labrt_host::heap::release_large_blocks(); // many threads hold a snapshot for a moment
     let result = match command {
         Command::Serve(args) => server::run(args),
         Command::Cluster(args) => cluster::run(args),

@@ -1,4 +1,4 @@
-//! Measures how much memory a piece of a run keeps.
+//! The heap: how much memory a piece of a run keeps, and when the process returns it.
 //!
 //! The battery's binary makes [`CountingAllocator`] its global allocator. A library must not do that,
 //! because a program that uses it may have an allocator of its own.
@@ -54,6 +54,20 @@ unsafe impl GlobalAlloc for CountingAllocator {
         count(-(layout.size() as isize));
         // SAFETY: the caller keeps the contract of this method, and `System` has made the block.
         unsafe { System.dealloc(block, layout) }
+    }
+}
+
+/// Makes the system's allocator give up large blocks as soon as they are freed. Otherwise glibc keeps
+/// blocks of up to 32 MiB for each thread that has ever had one.
+pub fn release_large_blocks() {
+    #[cfg(all(target_os = "linux", target_env = "gnu"))]
+    {
+        const LARGE_BYTES: libc::c_int = 4 << 20;
+        // SAFETY: these settings only change where later blocks come from.
+        unsafe {
+            libc::mallopt(libc::M_MMAP_THRESHOLD, LARGE_BYTES);
+            libc::mallopt(libc::M_TRIM_THRESHOLD, 2 * LARGE_BYTES);
+        }
     }
 }
 
