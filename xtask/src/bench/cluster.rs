@@ -11,6 +11,7 @@ use anyhow::{Result, bail};
 use serde::Deserialize;
 use xshell::{Cmd, Shell, cmd};
 
+use super::driver::Cost;
 use crate::shell::{self, find};
 
 pub(super) const SIZE: usize = 3;
@@ -165,13 +166,24 @@ impl<'a> Cluster<'a> {
         self.sum("io", r"^write_bytes: (\d+)")
     }
 
-    /// Adds up a number from each server's `file` in `/proc`.
+    /// The CPU time of all servers since their start, and the peak memory of the largest.
+    pub(super) fn cost(&self) -> Result<Cost> {
+        let peaks_kib = self.numbers("status", r"^VmHWM:\s*(\d+)")?;
+        let peak_bytes = 1024. * peaks_kib.into_iter().fold(0., f64::max);
+        Ok(Cost { cpu_s: self.cpu_ms()? / 1e3, peak_bytes })
+    }
+
     fn sum(&self, file: &str, pattern: &str) -> Result<f64> {
+        Ok(self.numbers(file, pattern)?.iter().sum())
+    }
+
+    /// Reads a number from each server's `file` in `/proc`.
+    fn numbers(&self, file: &str, pattern: &str) -> Result<Vec<f64>> {
         let read = |server: &Child| {
             let text = self.sh.read_file(format!("/proc/{}/{file}", server.id()))?;
             Ok(find(pattern, &text)?.parse::<f64>()?)
         };
-        self.servers.iter().map(read).sum()
+        self.servers.iter().map(read).collect()
     }
 }
 

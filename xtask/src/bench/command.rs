@@ -32,6 +32,7 @@ const STEPS: &[Step] = &[
     Step::new("checker", "the linearizability checker", checkout::checker),
     Step::new("serve::etcd", "three real servers, against etcd", serve::measure),
     Step::new("serve::large", "small writes with 10 MiB stored", large_store::measure),
+    Step::new("serve::memory", "a server with 1 MiB and with 20 MiB", large_store::memory),
     Step::new("clone::test", "`cargo test` in a fresh clone", checkout::cold_test),
     Step::new("clone::ci", "`.ci/run` in a fresh clone", checkout::cold_ci),
 ];

@@ -1,10 +1,10 @@
-//! Compares the CPU time of small writes to a store of 10 MiB with that of writes to an empty one.
+//! Measures what a large store costs a real cluster: the CPU time of small writes, and memory.
 
 use anyhow::{Result, ensure};
 use xshell::cmd;
 
 use super::cluster::{Cluster, Service};
-use super::driver::Bench;
+use super::driver::{Bench, Target, alternate_costs};
 use crate::cargo::{self, JSON};
 use crate::setup::{CURL, Toolset, WRK};
 
@@ -27,6 +27,28 @@ pub(super) fn measure(bench: &mut Bench<'_>) -> Result<()> {
     let large = cpu_seconds(&cluster)?;
     let what = format!("{WRITES} small writes of one client, with 10 MiB stored");
     bench.report_against("an empty store", &what, [empty, large], TARGET);
+    Ok(())
+}
+
+/// Fills a new cluster. The peak memory also covers a restart with that data, and small writes after it.
+pub(super) fn memory(bench: &mut Bench<'_>) -> Result<()> {
+    let sh = bench.sh;
+    Toolset::Bench.require_only(sh, &[CURL, WRK])?;
+    for (mib, memory) in [(1, Target::NO_WORSE.memory), (20, 0.4)] {
+        let costs = alternate_costs(&bench.trees()?, 3, |tree| {
+            let program = cargo::executable(cmd!(tree, "cargo build --quiet -p lab-serve {JSON}"))?;
+            let service = Service::Lab(program);
+            let mut cluster = Cluster::start(sh, &service)?;
+            cluster.grow(0, mib)?;
+            let mut cost = cluster.cost()?;
+            cluster.restart()?;
+            cluster.load(1)?;
+            cost.peak_bytes = cost.peak_bytes.max(cluster.cost()?.peak_bytes);
+            Ok(cost)
+        })?;
+        let what = format!("fill three real servers with {mib} MiB");
+        bench.report_cost(&what, costs, Target { memory, ..Target::NO_WORSE });
+    }
     Ok(())
 }
 
