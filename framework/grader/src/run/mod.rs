@@ -1,5 +1,5 @@
 //! Plans the runs of a command: their tests, their seeds, and the share that this process does.
-//! Starts a process for each run, and judges it.
+//! Gives each run to a battery process, and judges it.
 
 pub(crate) mod estimate;
 mod old_texts;
@@ -17,3 +17,4 @@ pub(crate) mod shard;
 mod slowness;
 pub(crate) mod supervise;
 pub(crate) mod verdict;
+pub(crate) mod workers;

@@ -21,7 +21,8 @@ use crate::run::resources::Watch;
 use crate::run::series::{Series, Unfinished};
 use crate::run::slowness::may_be_too_slow;
 use crate::run::supervise::{EndedRun, Output, Process, RunEnd, again_while_refused, supervise};
-use crate::run::verdict::{judge, not_started};
+use crate::run::verdict::{Verdict, judge, not_started};
+use crate::run::workers::Workers;
 use crate::sandbox::{Job, Sandbox, scratch};
 use crate::support::environment::variables;
 use crate::support::files::set_mode;
@@ -31,9 +32,11 @@ use crate::support::text::quoted;
 
 /// Does the runs of a command, and has everything that they share.
 pub(crate) struct Runner {
-    /// The series that wait for an order. This field must come before `scratch`, so that they end
-    /// before their folders are removed.
+    /// The series that wait for an order. They and the workers must come before `scratch`, so that they
+    /// end before their folders are removed.
     idle: Mutex<Vec<Series>>,
+    /// The workers, if the runs may share processes. The runner then has only one battery.
+    pub(crate) workers: Option<Workers>,
     limits: RunLimits,
     sandbox: Sandbox,
     /// The most trials in a run of a randomized test.
@@ -100,6 +103,7 @@ impl Runner {
             scratch,
             cpu: Mutex::default(),
             idle: Mutex::default(),
+            workers: None,
         })
     }
 
@@ -115,9 +119,31 @@ impl Runner {
         self.scratch.path()
     }
 
-    /// Does one run in a process of its own, and judges it. Returns `None` if the user interrupted
-    /// it.
+    /// Does one run, and judges it. Returns `None` if the user interrupted it.
     pub(crate) fn make(&self, battery: &Path, run: &Run, purpose: Purpose) -> Option<FinishedRun> {
+        let (Some(workers), ClockKind::Virtual) = (&self.workers, run.clock) else {
+            return self.make_in_own_process(battery, run, purpose);
+        };
+        let finished = if !workers.expects_pass(&run.test) || interrupted() {
+            self.make_in_own_process(battery, run, purpose)?
+        } else {
+            match self.make_in_worker(workers, battery, run, purpose) {
+                Ok(finished) if finished.report.verdict == Verdict::Pass => return Some(finished),
+                Ok(_) => self.make_in_own_process(battery, run, purpose)?,
+                // A series would not finish it either.
+                Err(_) => self.make_by_order(battery, run, &self.order(run, purpose))?,
+            }
+        };
+        workers.note(&run.test, finished.report.verdict == Verdict::Pass);
+        Some(finished)
+    }
+
+    fn make_in_own_process(
+        &self,
+        battery: &Path,
+        run: &Run,
+        purpose: Purpose,
+    ) -> Option<FinishedRun> {
         let mut order = self.order(run, purpose);
         if run.clock == ClockKind::Virtual && !interrupted() {
             match self.make_in_series(battery, run, purpose) {
@@ -181,13 +207,38 @@ impl Runner {
         run: &Run,
         purpose: Purpose,
     ) -> Result<FinishedRun, Unfinished> {
-        let order = self.order(run, purpose);
         let waiting = self.idle.lock().pop();
         let waiting = waiting.filter(|series| series.battery == battery);
-        let mut series = waiting.map_or_else(|| self.new_series(battery), Ok)?;
+        let mut series = waiting.map_or_else(|| self.new_series(battery, "series"), Ok)?;
+        let finished = self.make_in(&mut series, run, purpose)?;
+        self.idle.lock().push(series);
+        Ok(finished)
+    }
+
+    /// Does a run in an idle worker, or in a new one if none is idle.
+    fn make_in_worker(
+        &self,
+        workers: &Workers,
+        battery: &Path,
+        run: &Run,
+        purpose: Purpose,
+    ) -> Result<FinishedRun, Unfinished> {
+        let mut worker =
+            workers.take_idle().map_or_else(|| self.new_series(battery, "worker"), Ok)?;
+        let finished = self.make_in(&mut worker, run, purpose)?;
+        workers.give_back(worker);
+        Ok(finished)
+    }
+
+    fn make_in(
+        &self,
+        series: &mut Series,
+        run: &Run,
+        purpose: Purpose,
+    ) -> Result<FinishedRun, Unfinished> {
+        let order = self.order(run, purpose);
         let ended = series.run(&order)?;
         *self.cpu.lock().entry(Some(order.clock)).or_default() += ended.used.cpu;
-        self.idle.lock().push(series);
         let finished = finished(run, &order, ended).ok_or(Unfinished::Other)?;
         Ok(self.with_replay_flags(finished, &order))
     }
@@ -211,12 +262,12 @@ impl Runner {
         order
     }
 
-    fn new_series(&self, battery: &Path) -> io::Result<Series> {
+    fn new_series(&self, battery: &Path, way: &str) -> io::Result<Series> {
         let home = self.home()?;
-        let job = self.job(battery, home.path(), "series", ClockKind::Virtual);
+        let job = self.job(battery, home.path(), way, ClockKind::Virtual);
         let job = Job { takes_more: true, ..job };
         let process = Process::start(&job, self.sandbox, &self.watch)?;
-        Ok(Series { battery: battery.to_owned(), process, job, home })
+        Ok(Series { battery: battery.to_owned(), process, job, home, run_count: 0 })
     }
 
     /// Runs `order` in a new battery process. An error means that no process could be started.
@@ -257,9 +308,8 @@ impl Runner {
         Ok(home)
     }
 
-    /// The job for a battery process. `way` says how it gets its orders: `stdio` or `series`, as
-    /// `lab_record` explains. It has no arguments, which could reveal the test to the code under
-    /// test.
+    /// The job for a battery process. `way` says how it gets its orders: see
+    /// [`VARIABLE`]. It has no arguments, which could reveal the test to the code under test.
     pub(super) fn job(&self, battery: &Path, folder: &Path, way: &str, clock: ClockKind) -> Job {
         let mut env = self.variables.clone();
         env.push((VARIABLE.to_owned(), way.to_owned()));

@@ -1,6 +1,6 @@
 //! A *series* does many virtual-clock runs one after another in one sandbox, because a new sandbox
 //! takes longer to set up than most runs take. Each run still has its own process, which
-//! `lab_record` starts.
+//! `lab_record` starts, unless the series is one of the [workers](super::workers).
 
 use std::fs;
 use std::io::{self, Write};
@@ -20,6 +20,8 @@ pub(super) struct Series {
     pub(super) job: Job,
     /// Its working folder, in which each run may write if there is no sandbox.
     pub(super) home: TempDir,
+    /// The number of runs that it has begun.
+    pub(super) run_count: u64,
 }
 
 /// The reason why a series did not finish a run. The series cannot be used again.
@@ -44,6 +46,7 @@ impl Series {
             // An earlier run has left files behind, but each run must start in an empty folder.
             return Err(Unfinished::Other);
         }
+        self.run_count += 1;
         let since = self.process.now();
         let mut record = Vec::new();
         let input = self.process.input.as_mut().ok_or(Unfinished::Other)?;

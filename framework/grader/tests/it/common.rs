@@ -71,6 +71,13 @@ impl Fixture {
         Fixture { folder, points: points.to_owned() }
     }
 
+    /// Replaces the fake battery with the example `name`.
+    pub(crate) fn with_battery(self, name: &str) -> Self {
+        let copied = Command::new("cp").arg(example(name)).arg(self.path("battery")).status();
+        assert!(copied.is_ok_and(|status| status.success()), "a copy of {name}");
+        self
+    }
+
     /// Replaces one piece of the points file.
     pub(crate) fn changed(self, from: &str, to: &str) -> Self {
         assert!(self.points.contains(from), "{from} is not in {}", self.points);

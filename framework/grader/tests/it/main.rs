@@ -65,3 +65,4 @@ mod term;
 mod usage;
 mod verdicts;
 mod watch;
+mod workers;

@@ -2,26 +2,28 @@
 //! end.
 
 use std::fs::File;
-use std::io::{self, Read, Write};
+use std::io::{self, BufRead, BufReader, Read, Write};
 use std::panic::resume_unwind;
 
 use crate::{Order, Record, RunSummary};
 
 /// The environment variable that tells a battery process to expect orders. With `stdio`, one order
 /// comes on stdin, and its record goes to stdout. With `series`, many orders come, one after
-/// another, and each run has a process of its own.
+/// another, and each run has a process of its own. With `worker`, this process does all runs itself,
+/// which is only for code that the user trusts.
 pub const VARIABLE: &str = "LAB_RECORD";
 /// The longest order, in bytes.
-const ORDER_BYTES_MAX: usize = 64 * 1024;
+const ORDER_BYTES_MAX: u64 = 64 * 1024;
 /// The stack size of a main thread on Linux.
 const STACK_BYTES: usize = 8 << 20;
 
-/// An accepted order. Its nonce is still in the pipe.
+/// An accepted order. Its nonce is still in the pipe, unless this process is a worker.
 #[derive(Debug)]
 pub struct Ordered {
     order: Order,
-    way_in: File,
+    way_in: BufReader<File>,
     way_back: File,
+    is_worker: bool,
 }
 
 /// Takes the order from stdin, if [`VARIABLE`] announces one.
@@ -36,36 +38,31 @@ pub struct Ordered {
 /// If an order was announced and cannot be read. The process should then end with a message. The
 /// grader notices that it gets no record.
 pub fn accept() -> io::Result<Option<Ordered>> {
-    let is_series = match std::env::var(VARIABLE) {
-        Err(_) => return Ok(None),
-        Ok(way) if way == "stdio" => false,
-        Ok(way) if way == "series" => true,
-        Ok(way) => {
-            let why =
-                format!("{VARIABLE} is `{way}`, but this battery only knows `stdio` and `series`");
-            return Err(io::Error::other(why));
-        }
-    };
+    let Ok(way) = std::env::var(VARIABLE) else { return Ok(None) };
+    if !matches!(way.as_str(), "stdio" | "series" | "worker") {
+        let known = "`stdio`, `series` and `worker`";
+        let why = format!("{VARIABLE} is `{way}`, but this battery only knows {known}");
+        return Err(io::Error::other(why));
+    }
     // SAFETY: this is the only thread, so no other thread reads the environment at the same time.
     unsafe { std::env::remove_var(VARIABLE) };
-    let (mut way_in, way_back) = take_pipes()?;
+    let (way_in, way_back) = take_pipes()?;
     close_own_memory();
-    if is_series {
+    if way == "series" {
         #[cfg(unix)]
         super::series::start_process_for_each_order(&way_in, &way_back)?;
     }
+    let is_worker = way == "worker";
+    // A buffer of one byte never reads ahead, so the nonce stays in the pipe.
+    let mut way_in =
+        if is_worker { BufReader::new(way_in) } else { BufReader::with_capacity(1, way_in) };
     let order = Order::parse(&read_line(&mut way_in)?)?;
-    Ok(Some(Ordered { order, way_in, way_back }))
+    Ok(Some(Ordered { order, way_in, way_back, is_worker }))
 }
 
-/// Reads to the end of the line, and no further: the rest stays in the pipe.
-fn read_line(way_in: &mut File) -> io::Result<String> {
-    let mut line = Vec::new();
-    let mut byte = [0];
-    while line.len() < ORDER_BYTES_MAX && way_in.read(&mut byte)? == 1 && byte != *b"\n" {
-        line.extend(byte);
-    }
-    String::from_utf8(line).map_err(io::Error::other)
+fn read_line(way_in: &mut BufReader<File>) -> io::Result<String> {
+    let line = way_in.take(ORDER_BYTES_MAX).lines().next();
+    Ok(line.transpose()?.unwrap_or_default())
 }
 
 /// Makes the process non-dumpable, so that the files in `/proc` that expose its memory and its
@@ -100,8 +97,11 @@ impl Ordered {
     /// # Panics
     /// If `run` panics.
     pub fn apart<T: Send>(&self, run: impl FnOnce(&Order) -> T + Send) -> io::Result<T> {
+        if self.is_worker {
+            return Ok(run(&self.order)); // the code is the user's own
+        }
         let run = || {
-            close_here(&self.way_in);
+            close_here(self.way_in.get_ref());
             close_here(&self.way_back);
             run(&self.order)
         };
@@ -113,14 +113,24 @@ impl Ordered {
     }
 
     /// Sends the harness's summary to the grader as a record. This ends the run: nothing that the
-    /// process does later has any effect.
+    /// process does later has any effect. A worker then waits for its next order, and returns it.
     ///
     /// # Errors
     /// If nobody reads the record.
-    pub fn complete(mut self, summary: RunSummary) -> io::Result<()> {
+    pub fn complete(mut self, summary: RunSummary) -> io::Result<Option<Self>> {
         self.order.nonce = read_line(&mut self.way_in)?;
-        let record = Record::answer(&self.order, summary);
-        self.way_back.write_all(record.to_line().as_bytes())
+        let record = Record::answer(&self.order, summary).to_line();
+        if !self.is_worker {
+            self.way_back.write_all(record.as_bytes())?;
+            return Ok(None);
+        }
+        // As in a series, an empty line marks the end of the run.
+        self.way_back.write_all((record + "\n").as_bytes())?;
+        let line = read_line(&mut self.way_in)?;
+        if line.is_empty() {
+            return Ok(None);
+        }
+        Ok(Some(Self { order: Order::parse(&line)?, ..self }))
     }
 }
 

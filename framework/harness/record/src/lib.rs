@@ -8,7 +8,8 @@
 //! A record has the [`coverage`] of a run, and how overloaded the machine was ([`Overload`]). Its
 //! failure is a type of `lab-report`. Both sides keep the [`LastFailures`] of a working tree.
 //!
-//! A process can also get many orders, one after another. It then starts a new process for each run.
+//! A process can also get many orders, one after another. It then starts a new process for each run,
+//! or does all runs itself if the code is the user's own.
 //!
 //! The grader only believes in a pass if it gets such a record. An exit code or printed text does
 //! not prove that a test ran to its end: student code could call `std::process::exit(0)` or print a

@@ -12,7 +12,7 @@ use lab_trace::Purpose;
 use crate::test::Battery;
 use crate::trial::{Runner, Settings, config};
 
-/// If this process has an order, runs its test, sends the record, and returns the exit code.
+/// If this process has orders, runs their tests, sends the records, and returns the exit code.
 pub(crate) fn answer(battery: Battery<'_>, submission: Submission) -> Option<ExitCode> {
     let answered = match lab_record::accept() {
         Ok(None) => return None,
@@ -26,18 +26,25 @@ pub(crate) fn answer(battery: Battery<'_>, submission: Submission) -> Option<Exi
 }
 
 fn complete(
-    ordered: Ordered,
+    mut ordered: Ordered,
     battery: Battery<'_>,
     submission: Submission,
 ) -> Result<ExitCode, String> {
-    let summary = ordered.apart(|order| run(order, battery, submission)).unwrap_or_else(|error| {
-        let message = format!("the system has no thread for the run: {error}");
-        let failure = Failure::new(&ordered.order().test, Verdict::Inconclusive, message);
-        RunSummary::not_passed(failure.with_kind(FailureKind::Overloaded))
-    });
-    let passed = summary.outcome == Verdict::Pass;
-    ordered.complete(summary).map_err(|error| format!("the record cannot be sent: {error}"))?;
-    Ok(if passed { ExitCode::SUCCESS } else { ExitCode::FAILURE })
+    loop {
+        let summary =
+            ordered.apart(|order| run(order, battery, submission)).unwrap_or_else(|error| {
+                let message = format!("the system has no thread for the run: {error}");
+                let failure = Failure::new(&ordered.order().test, Verdict::Inconclusive, message);
+                RunSummary::not_passed(failure.with_kind(FailureKind::Overloaded))
+            });
+        let passed = summary.outcome == Verdict::Pass;
+        match ordered.complete(summary) {
+            Ok(Some(next)) => ordered = next,
+            Ok(None) if passed => return Ok(ExitCode::SUCCESS),
+            Ok(None) => return Ok(ExitCode::FAILURE),
+            Err(error) => return Err(format!("the grader cannot be reached: {error}")),
+        }
+    }
 }
 
 fn run(order: &Order, battery: Battery<'_>, submission: Submission) -> RunSummary {

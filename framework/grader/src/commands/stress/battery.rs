@@ -12,6 +12,7 @@ use crate::error::GradeError;
 use crate::lab::points::Grading;
 use crate::results::{self, Head};
 use crate::run::runner::Runner;
+use crate::run::workers::Workers;
 use crate::students::intake::Sources;
 use crate::support::digest::digest;
 use crate::support::print::remark;
@@ -73,6 +74,12 @@ pub(super) fn open_battery(
         let path = args.battery.open(grading, tests, is_optimised)?;
         let mut runner = Runner::for_own_code(grading.file.limits)?;
         runner.is_extended = args.battery.is_extended(tests);
+        if args.clock == ClockKind::Virtual {
+            match Workers::for_battery(&path) {
+                Ok(workers) => runner.workers = Some(workers),
+                Err(why) => remark!("note    each run gets a new process, which is slower: {why}"),
+            }
+        }
         let head = Head::from_battery(&path, args.clock, framework_hash)?;
         Battery { runner, trusted: path.clone(), path, head, sources: args.battery.sources(tests) }
     };
