@@ -5,3 +5,4 @@
 mod mutants;
 mod sentences;
 mod submissions;
+mod workers;

@@ -43,12 +43,20 @@ pub(super) fn optimised_target(workspace: &Path) -> PathBuf {
 
 /// Whether the battery of the working tree was ever built. A wrong answer only costs time.
 pub(super) fn has_battery(workspace: &Path) -> bool {
-    let target = std::env::var_os("CARGO_TARGET_DIR").unwrap_or_else(|| "target".into());
-    is_battery_in(&workspace.join(target))
+    is_battery_in(&target(workspace).join("debug"))
 }
 
-fn is_battery_in(target: &Path) -> bool {
-    let builds = target.join("debug/build/lab-tests");
+/// The same for the battery of long stress runs.
+pub(crate) fn has_stress_battery(workspace: &Path) -> bool {
+    is_battery_in(&target(workspace).join("stress"))
+}
+
+fn target(workspace: &Path) -> PathBuf {
+    workspace.join(std::env::var_os("CARGO_TARGET_DIR").unwrap_or_else(|| "target".into()))
+}
+
+fn is_battery_in(profile_folder: &Path) -> bool {
+    let builds = profile_folder.join("build/lab-tests");
     let outputs = |build: String| names_in(&builds.join(build).join("out"));
     // `cargo check` leaves only files with an extension.
     let is_program = |name: String| name.starts_with("battery-") && !name.contains('.');
@@ -75,7 +83,7 @@ mod tests {
             cargo.args([command, "--quiet", "--test", "battery"]).current_dir(lab);
             cargo.env("CARGO_TARGET_DIR", "target").env("CARGO_BUILD_BUILD_DIR", "target");
             assert!(cargo.status().expect("cargo runs").success());
-            is_battery_in(&lab.join("target"))
+            is_battery_in(&lab.join("target/debug"))
         };
         assert!(!is_found_after("check"));
         assert!(is_found_after("build"));

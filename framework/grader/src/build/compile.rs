@@ -8,6 +8,7 @@ use std::time::{Duration, Instant};
 
 use cargo_metadata::diagnostic::{DiagnosticLevel, DiagnosticSpan};
 use cargo_metadata::{Artifact, CompilerMessage, Message};
+use clap::ValueEnum;
 use regex_lite::Regex;
 
 use crate::error::{GradeError, Indented};
@@ -23,28 +24,38 @@ const PROGRESS_EVERY: Duration = Duration::from_secs(15);
 const REPORTED_TIME_MIN: Duration = Duration::from_secs(3);
 const PLACES_MAX: usize = 12;
 
+/// A profile of the root manifest, with which cargo builds the battery of the working tree.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
+pub(crate) enum CargoProfile {
+    /// The build of `cargo test`, which starts at once
+    Dev,
+    /// Runs twice as fast, with all your assertions. The first build takes a minute or two
+    Stress,
+    /// Faster still, but without `debug_assert!` and overflow checks. Each build takes minutes
+    Release,
+}
+
 /// The user's cargo, with the user's settings.
 pub(crate) fn cargo() -> Command {
     Command::new(std::env::var_os("CARGO").unwrap_or_else(|| "cargo".into()))
 }
 
 /// Builds the battery of this workspace, in its usual target folder or in another one. Returns the
-/// path of the binary. An optimised build takes three times as long, and each run then takes half of
-/// the CPU time. The `flags` are for cargo.
+/// path of the binary. The `flags` are for cargo.
 pub(crate) fn build(
     workspace: &Path,
     flags: &[&str],
-    is_optimised: bool,
+    profile: CargoProfile,
     target: Option<&Path>,
 ) -> Result<PathBuf, GradeError> {
-    build_and_report(workspace, flags, is_optimised, target).map(|(binary, _)| binary)
+    build_and_report(workspace, flags, profile, target).map(|(binary, _)| binary)
 }
 
 /// Does the same as [`build`], and also returns cargo's report.
 pub(super) fn build_and_report(
     workspace: &Path,
     flags: &[&str],
-    is_optimised: bool,
+    profile: CargoProfile,
     target: Option<&Path>,
 ) -> Result<(PathBuf, CargoReport), GradeError> {
     let mut cargo = cargo();
@@ -52,9 +63,11 @@ pub(super) fn build_and_report(
     // for all dependencies, and the two commands share their build.
     cargo.args(["test", "--no-run", "--test", "battery", "--message-format=json"]);
     cargo.args(flags).current_dir(workspace).stdin(Stdio::null());
-    if is_optimised {
-        cargo.arg("--release");
-    }
+    cargo.args(match profile {
+        CargoProfile::Dev => None,
+        CargoProfile::Stress => Some("--profile=stress"),
+        CargoProfile::Release => Some("--release"),
+    });
     if let Some(target) = target {
         cargo.env("CARGO_TARGET_DIR", target).env("CARGO_BUILD_BUILD_DIR", target);
     }

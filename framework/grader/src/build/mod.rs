@@ -35,6 +35,7 @@ use crate::support::files::remove_folder;
 use crate::support::print::remark;
 use arguments::Optimisation;
 use base::{Base, grading_folder};
+use compile::CargoProfile;
 use submission::BuildTask;
 use workspace::Framework;
 
@@ -53,7 +54,7 @@ pub(crate) fn open(
     subject: Subject<'_>,
     grading: &Grading,
     tests: &[String],
-    is_optimised: bool,
+    profile: CargoProfile,
 ) -> Result<PathBuf, GradeError> {
     let is_extended = subject == Subject::ExtendedReference;
     if is_extended {
@@ -69,10 +70,10 @@ pub(crate) fn open(
         (Subject::Named(path), _) => path.to_owned(),
         (_, Some(hidden)) => with_hidden_tests(workspace, hidden, grading, is_extended)?,
         (Subject::ExtendedReference, None) => {
-            extended::build(workspace, grading, tests, is_optimised)?
+            extended::build(workspace, grading, tests, profile != CargoProfile::Dev)?
         }
         (Subject::WorkingTree, None) => {
-            let path = compile::build(workspace, grading.features(), is_optimised, None)?;
+            let path = compile::build(workspace, grading.features(), profile, None)?;
             warn(&lab_bans::warnings(workspace));
             path
         }

@@ -3,6 +3,7 @@
 use std::path::{Path, PathBuf};
 
 use super::base::has_battery;
+use super::compile::CargoProfile;
 use super::shared::SharedBuild;
 use super::toolchain::Toolchain;
 use super::{compile, manifests};
@@ -19,7 +20,7 @@ pub(super) fn build(
     if toolchain.settings.change_builds || manifests::has_changes(workspace) {
         return Ok(None);
     }
-    let (battery, built) = compile::build_and_report(workspace, features, false, None)?;
+    let (battery, built) = compile::build_and_report(workspace, features, CargoProfile::Dev, None)?;
     let shared = SharedBuild::in_working_tree(&battery, &built.framework_files);
     Ok(shared.map(|shared| (battery, shared)))
 }

@@ -8,6 +8,7 @@ use lab_record::ClockKind;
 use lab_report::after_one_seed;
 
 use crate::build::base::Base;
+use crate::build::compile::CargoProfile;
 use crate::commands::cli::ReplayArgs;
 use crate::commands::follow_up::{FollowUp, warnings};
 use crate::commands::one_submission::build_in_sandbox;
@@ -102,7 +103,7 @@ pub(crate) fn replay(args: &ReplayArgs) -> Result<u8, GradeError> {
             (built.runner, built.battery)
         }
         None => {
-            let battery = args.battery.open(&grading, tests, false)?;
+            let battery = args.battery.open(&grading, tests, CargoProfile::Dev)?;
             let mut runner = Runner::for_own_code(grading.file.limits)?;
             runner.is_extended = args.battery.is_extended(tests);
             (runner, battery)

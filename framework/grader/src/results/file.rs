@@ -61,6 +61,9 @@ pub(crate) struct Head {
     /// Whether a stress run built its battery with optimisation. `None` if it built no battery.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) is_optimised: Option<bool>,
+    /// Whether that optimised battery has the debug assertions of the code under test.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub(crate) keeps_assertions: bool,
     /// The `--trials` of a stress run.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) trials_max: Option<u32>,
@@ -108,12 +111,14 @@ impl Head {
         clock: ClockKind,
         framework_hash: String,
     ) -> Result<Self, GradeError> {
-        let bytes = std::fs::read(battery).map_err(|source| GradeError::NotRead {
+        // The hash only has to tell builds apart, so it need not be cryptographic.
+        let mut hasher = flate2::CrcWriter::new(std::io::sink());
+        let length = File::open(battery).and_then(|mut file| std::io::copy(&mut file, &mut hasher));
+        let length = length.map_err(|source| GradeError::NotRead {
             path: battery.to_owned(),
             why: source.to_string(),
         })?;
-        // The hash only has to tell builds apart, so it need not be cryptographic.
-        let build = format!("{:08x}{:08x}", crc32fast::hash(&bytes), bytes.len());
+        let build = format!("{:08x}{length:08x}", hasher.crc().sum());
         Ok(Head { clock: Some(clock), framework_hash, ..Head::new(build) })
     }
 

@@ -200,7 +200,8 @@ fn workspace(raft: &str) -> tempfile::TempDir {
     let package = |name: &str| format!("[package]\nname = \"{name}\"\nedition = \"2024\"\n");
     write(
         "Cargo.toml",
-        "[workspace]\nresolver = \"3\"\nmembers = [\"framework/grader\", \"raft\", \"tests\"]\n",
+        "[workspace]\nresolver = \"3\"\nmembers = [\"framework/grader\", \"raft\", \"tests\"]\n\
+         [profile.stress]\ninherits = \"dev\"\n",
     );
     write("framework/grader/Cargo.toml", &package("grader"));
     write("framework/grader/src/lib.rs", "");
@@ -307,6 +308,8 @@ fn a_grading_and_a_short_stress_run_use_the_build_of_cargo_test() {
     let (_, err) =
         grade(&["stress", "--runs", "100000", "--shard", "1/50000", "--out", "short", "--resume"]);
     assert!(err.contains("resumed 2 runs"), "it keeps the build of the earlier runs\n{err}");
+    let (has_compiled, err) = grade(&["stress", "--runs", "2", "--out", "b", "--resume"]);
+    assert!(!has_compiled && err.contains("stress  1 tests"), "an optimised one too\n{err}");
 }
 
 #[test]

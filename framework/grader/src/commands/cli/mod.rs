@@ -15,6 +15,7 @@ use std::path::PathBuf;
 
 use clap::{Args, Parser, Subcommand};
 
+use crate::build::compile::CargoProfile;
 use crate::build::{self, Subject, extended};
 use crate::course::publish::scale::Scaling;
 use crate::error::GradeError;
@@ -321,9 +322,9 @@ impl BatteryArgs {
         &self,
         grading: &Grading,
         tests: &[String],
-        is_optimised: bool,
+        profile: CargoProfile,
     ) -> Result<PathBuf, GradeError> {
-        build::open(&self.place.workspace, self.subject(tests), grading, tests, is_optimised)
+        build::open(&self.place.workspace, self.subject(tests), grading, tests, profile)
     }
 
     /// The sources of the battery that [`BatteryArgs::open`] builds for `tests`.
@@ -344,7 +345,7 @@ impl BatteryArgs {
         if !words.iter().any(|word| own_scenarios::may_be_named_by(word, &self.place.workspace)) {
             return selection::select(words, grading);
         }
-        let mut own = build::tests(&self.open(grading, &[], false)?)?;
+        let mut own = build::tests(&self.open(grading, &[], CargoProfile::Dev)?)?;
         own.retain(|name| own_scenarios::has(name));
         selection::select_among(words, grading, own)
     }

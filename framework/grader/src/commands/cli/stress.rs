@@ -9,6 +9,7 @@ use lab_record::ClockKind;
 
 use super::BatteryArgs;
 use super::code::{Code, IsolationArgs};
+use crate::build::compile::CargoProfile;
 use crate::reports::statistics::Rate;
 use crate::run::shard::Shard;
 
@@ -24,7 +25,7 @@ pub(crate) struct StressArgs {
     #[arg(value_name = "PART|TEST|SUBMISSION")]
     words: Vec<String>,
 
-    /// The clock to run under. Every run has a process of its own
+    /// The clock to run under
     #[arg(long, value_name = "CLOCK", default_value = "virtual")]
     pub(crate) clock: ClockKind,
 
@@ -78,10 +79,10 @@ pub(crate) struct StressArgs {
     #[arg(long, requires = "out")]
     pub(crate) resume: bool,
 
-    /// How to build the battery [default: `dev`; `release` for 100,000 runs or more, or for a
-    /// --duration of ten minutes or more]
+    /// How to build the battery [default: `stress` if it saves more time than its build takes,
+    /// otherwise `dev`]
     #[arg(long, value_enum, value_name = "PROFILE", conflicts_with = "battery")]
-    pub(crate) profile: Option<Profile>,
+    pub(crate) profile: Option<CargoProfile>,
 
     /// How many failing runs of one kind keep their text
     #[arg(long, value_name = "N", default_value_t = 5)]

@@ -6,6 +6,7 @@ use lab_report::after_one_seed;
 
 use super::runs::make_runs;
 use super::submission::Submission;
+use crate::build::compile::CargoProfile;
 use crate::commands::cli::{GradeArgs, Profile};
 use crate::commands::follow_up::{FollowUp, warnings};
 use crate::error::GradeError;
@@ -29,8 +30,9 @@ pub(super) fn grade(args: &GradeArgs) -> Result<u8, GradeError> {
     let seeds = Seeds::Counted(args.seed.unwrap_or(1));
     let mut plan = args.plan(grading, tests, seeds, clocks, args.runs);
     let (sandbox, _) = Sandbox::choose(args.sandbox_at_most(), args.require_sandbox)?;
-    let battery =
-        args.battery.open(&plan.grading, &plan.tests, args.profile == Some(Profile::Release))?;
+    let is_release = args.profile == Some(Profile::Release);
+    let profile = if is_release { CargoProfile::Release } else { CargoProfile::Dev };
+    let battery = args.battery.open(&plan.grading, &plan.tests, profile)?;
     let mut runner = Runner::open(plan.grading.file.limits, sandbox)?;
     runner.is_extended = args.battery.is_extended(&plan.tests);
     // The JSON has the text of every failure.

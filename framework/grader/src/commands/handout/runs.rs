@@ -3,7 +3,7 @@
 use std::num::NonZeroU32;
 use std::path::Path;
 
-use crate::build::compile::build;
+use crate::build::compile::{CargoProfile, build};
 use crate::commands::grade::effort::is_light;
 use crate::commands::grade::runs::make_runs;
 use crate::commands::grade::submission::Submission;
@@ -59,7 +59,7 @@ pub(super) fn run_tests(
 ) -> Result<Report, GradeError> {
     let flags = tests.as_deref().map(without_needless_optimisation).unwrap_or_default();
     let flags: Vec<_> = flags.iter().map(String::as_str).collect();
-    let battery = build(folder, &flags, false, Some(target))?;
+    let battery = build(folder, &flags, CargoProfile::Dev, Some(target))?;
     let mut grading = Grading::read_in_project(folder)?;
     // The skeletons fail under the virtual clock, and must be checked under the real one too.
     grading.file.real_only_if_virtual_passes = false;

@@ -3,6 +3,7 @@
 mod advice;
 mod battery;
 mod folder;
+mod profile;
 
 use std::ops::Range;
 use std::time::{Duration, Instant};
@@ -45,8 +46,7 @@ pub(crate) fn stress(args: &StressArgs) -> Result<u8, GradeError> {
     }
     let (shard, source) = shard::find(args.shard, args.shards, |name| std::env::var(name).ok())?;
     let seed_count = seed_count(args);
-    let run_count = seed_count.map(|count| count.saturating_mul(tests.len() as u64));
-    let battery = open_battery(args, &grading, &tests, submitted, run_count)?;
+    let battery = open_battery(args, &grading, &tests, submitted, seed_count, shard)?;
     let mut head = battery.head.clone().for_share(Some(shard));
     let results = Results::open(args, &mut head)?;
 

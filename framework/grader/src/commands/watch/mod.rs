@@ -14,6 +14,7 @@ use std::time::Duration;
 use lab_record::ClockKind;
 use lab_report::{Cause, Failure, Note, causes, missing_code};
 
+use crate::build::compile::CargoProfile;
 use crate::commands::cli::WatchArgs;
 use crate::commands::follow_up::{FollowUp, warnings};
 use crate::error::GradeError;
@@ -64,7 +65,7 @@ fn test(args: &WatchArgs, screen: &Screen, shown: &mut Option<Run>) -> Result<()
     let mut tests = args.battery.select(&args.selection, &grading)?;
     // The failures of randomized tests are the hardest to read, so they come last in their lab.
     tests.sort_by_key(|test| (test.chars().next(), part_of(test).ends_with('R')));
-    let battery = args.battery.open(&grading, &tests, false)?;
+    let battery = args.battery.open(&grading, &tests, CargoProfile::Dev)?;
     let mut runner = Runner::for_own_code(grading.file.limits)?;
     runner.is_extended = args.battery.is_extended(&tests);
     runner.is_brief = true;
