@@ -4,7 +4,7 @@ use anyhow::{Result, ensure};
 use xshell::Shell;
 
 use super::driver::Bench;
-use super::{checkout, grading, handout, large_store, search, serve, state};
+use super::{checkout, commands, grading, handout, large_store, search, serve, state, stress};
 use crate::figures::Figures;
 use crate::steps;
 
@@ -23,6 +23,15 @@ const STEPS: &[Step] = &[
     Step::new("handout::stress", "a stress run of 2A to 2D", handout::stress),
     Step::new("handout::run-2", "2A to 2D in a release build", handout::run_2),
     Step::new("handout::run-3", "3A and 3B in a release build", handout::run_3),
+    Step::new("stress::short", "a stress run that is too short to optimise", stress::short),
+    Step::new("stress::default", "1,000 seeds of 2A to 2D", stress::default),
+    Step::new("stress::release", "labs 2 and 3 with `--profile release`", stress::release),
+    Step::new("commands::handout", "write and update a hand-out", commands::handout),
+    Step::new("commands::replay", "replay a run, and draw it", commands::replay),
+    Step::new("commands::grade", "grade the working tree", commands::working_tree),
+    Step::new("commands::merge", "merge the shards of a stress run", commands::merge),
+    Step::new("commands::watch", "the first verdicts of `watch`", commands::watch),
+    Step::new("commands::go", "test a solution in Go", commands::go),
     Step::new("grading::cost", "a default grading of correct code", grading::cost),
     Step::new("grading::luck", "the points of flaky code under ten secrets", grading::luck),
     Step::new("search::cost", "the randomized tests of a grading", search::cost),

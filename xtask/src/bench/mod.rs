@@ -4,6 +4,7 @@
 mod checkout;
 mod cluster;
 mod command;
+mod commands;
 mod driver;
 mod grading;
 mod handout;
@@ -11,5 +12,6 @@ mod large_store;
 mod search;
 mod serve;
 mod state;
+mod stress;
 
 pub(crate) use command::{Args, publish};

@@ -9,7 +9,7 @@ use xshell::{Shell, cmd};
 use crate::setup::{NEWEST_GO, OLDEST_GO, Tool};
 use crate::shell::{self, ExitCodes, find, root};
 
-pub(super) const SOLUTION: &str = "framework/go/tests/fixtures/src";
+pub(crate) const SOLUTION: &str = "framework/go/tests/fixtures/src";
 
 /// A copy of `sh` that has this release of Go on its PATH.
 pub(crate) fn with_go(sh: &Shell, go: Tool) -> Result<Shell> {

@@ -83,6 +83,10 @@ pub(super) const STEPS: &[Step] = &[
     check("bench::search", "the randomized tests, against the last release", |sh| {
         bench::publish(sh, "search", &mut Figures::default())
     }),
+    check("bench::commands", "the manual's other commands, against the last release", |sh| {
+        let groups = ["stress", "commands", "class"];
+        groups.iter().try_for_each(|group| bench::publish(sh, group, &mut Figures::default()))
+    }),
     measure("bench::lab5", "grading lab 5 costs no more than lab 2", |sh, figures| {
         bench::Args::for_group("lab5").run(sh, figures)
     }),
