@@ -98,13 +98,24 @@ impl Forbidden {
 
     /// The number, from 1, of the first line of `source` that seems to use this.
     pub fn line(&self, source: &str) -> Option<usize> {
-        let uses_it = |line: &str| {
-            let code = line.split("//").next().unwrap_or_default();
-            let dense: String = code.split_whitespace().collect();
-            self.patterns.iter().any(|word| dense.contains(word))
-        };
-        source.lines().position(uses_it).map(|index| index + 1)
+        self.line_in(&dense(source))
     }
+
+    fn line_in(&self, dense: &str) -> Option<usize> {
+        let used = self.patterns.iter().filter(|word| dense.contains(*word));
+        let first = used.filter_map(|word| dense.find(word)).min()?;
+        Some(dense[..first].matches('\n').count() + 1)
+    }
+}
+
+/// The lines of `source`, without their comments and white space.
+fn dense(source: &str) -> String {
+    let mut dense = String::new();
+    for line in source.lines() {
+        dense.extend(line.split("//").next().unwrap_or_default().split_whitespace());
+        dense.push('\n');
+    }
+    dense
 }
 
 /// A message for each forbidden thing that the files in `folder` seem to use.
@@ -116,8 +127,9 @@ pub fn find_forbidden(folder: &Path) -> io::Result<Vec<String>> {
 }
 
 pub(crate) fn forbidden_in(source: &Source) -> Vec<String> {
+    let dense = dense(&source.text);
     let calls = FORBIDDEN.iter().filter_map(|forbidden| {
-        Some(forbidden.message_at(&format!("{}:{}", source.name, forbidden.line(&source.text)?)))
+        Some(forbidden.message_at(&format!("{}:{}", source.name, forbidden.line_in(&dense)?)))
     });
     find_hole(&source.name, &source.text).into_iter().chain(calls).collect()
 }

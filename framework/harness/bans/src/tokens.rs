@@ -76,14 +76,22 @@ pub(crate) fn tokenize(text: &str) -> Vec<Token<'_>> {
             TokenKind::Whitespace | TokenKind::LineComment | TokenKind::BlockComment { .. } => {}
             kind => tokens.push(Token { text, line, is_word: kind == TokenKind::Ident }),
         }
-        line += text.matches('\n').count();
+        if token.kind != TokenKind::Ident {
+            line += text.matches('\n').count();
+        }
         rest = after;
     }
     tokens
 }
 
 pub(crate) fn starts_with(tokens: &[Token<'_>], texts: &[&str]) -> bool {
-    tokens.iter().take(texts.len()).map(|token| token.text).eq(texts.iter().copied())
+    match (tokens, texts) {
+        (_, []) => true,
+        ([token, tokens @ ..], [text, texts @ ..]) => {
+            token.text == *text && starts_with(tokens, texts)
+        }
+        ([], _) => false,
+    }
 }
 
 /// The number of tokens in the first item. An item ends with a `;`, with its own block, or with the
