@@ -69,8 +69,9 @@ fn list_coverage_points(act: &Act, course: &Shell) {
 }
 
 fn share_a_stress_run(act: &Act, course: &Shell) {
-    // A release build of the battery takes minutes.
-    course.run(&*act.quote(STRESS, "cargo test --release").with("--release ", "")).succeeds();
+    // An optimised build of the battery takes minutes.
+    let build = act.quote(STRESS, "cargo test --profile").with("--profile stress ", "");
+    course.run(&*build).succeeds();
     let shares = act.script(STRESS, "parallel --halt never").with("100000", "8");
     course.run(&*shares).succeeds().says("total 80 runs: 80 passed");
 }
