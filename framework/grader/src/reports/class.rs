@@ -10,7 +10,6 @@ use super::{
 };
 use crate::lab::version;
 use crate::results::{Report, Score, Status, worst_code};
-use crate::run::verdict::Verdict;
 use crate::support::print;
 
 const FORMAT: u32 = 1;
@@ -66,11 +65,12 @@ pub(crate) fn text(all: &[Report]) -> String {
     let head = head.chain(["total", "runs not passed"]).map(str::to_owned);
     let mut rows: Vec<Vec<String>> = vec![head.collect()];
     for report in reports {
-        let not_passed = report.runs().filter(|run| run.verdict != Verdict::Pass).count();
+        let findings = report.findings();
         let front = [report.submission.clone(), report.status.name().to_owned()];
         let part_points = |name| report.part(name).map(|part| points(part.score));
         let part_cells = parts.iter().map(|name| part_points(name).unwrap_or_default());
-        let back = [points(report.score), format!("{not_passed}/{}", report.runs().count())];
+        let runs = format!("{}/{}", findings.not_passed_count, findings.run_count);
+        let back = [points(report.score), runs];
         rows.push(front.into_iter().chain(part_cells).chain(back).collect());
     }
     if reports.iter().any(Report::has_final_column) {
@@ -95,7 +95,8 @@ pub(crate) fn text(all: &[Report]) -> String {
         }
         // Skip the routine remark "the upload `...` counts", which nearly every upload from a
         // learning platform has.
-        let remarks = report.all_remarks().filter(|remark| !remark.ends_with("` counts"));
+        let remarks =
+            report.all_remarks().into_iter().filter(|remark| !remark.ends_with("` counts"));
         for remark in remarks.chain(report.similarity.clone()) {
             text.push_str(&format!("note    {name}: {remark}\n"));
         }

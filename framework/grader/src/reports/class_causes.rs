@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use serde::Serialize;
 
-use crate::results::{Cost, Report};
+use crate::results::Report;
 
 /// The causes in the students' reports that have the same rule, or no rule and the same symptom.
 #[derive(Default, Serialize)]
@@ -26,12 +26,9 @@ pub(super) fn causes(reports: &[Report]) -> Vec<ClassCause<'_>> {
     let mut all = BTreeMap::<String, ClassCause<'_>>::new();
     for report in reports.iter().filter(|report| report.status.is_of_runs()) {
         let mut proven = BTreeSet::new();
-        for cause in report.causes() {
-            let failure = cause.example.failure();
-            // A run's record may lack its failure.
-            let symptom =
-                Some(failure.first_symptom()).filter(|it| !it.is_empty()).unwrap_or(&failure.test);
-            let rule = failure.broken.as_ref().or(failure.guesses.first());
+        for cause in &report.findings().causes {
+            let symptom = &cause.example.symptom;
+            let rule = cause.example.rule.as_ref();
             let name = rule.map_or(symptom, |rule| &rule.id);
             let common = all.entry(name.to_owned()).or_insert_with(|| ClassCause {
                 rule: rule.map(|rule| rule.id.clone()),
@@ -40,8 +37,8 @@ pub(super) fn causes(reports: &[Report]) -> Vec<ClassCause<'_>> {
             });
             common.symptoms.insert(symptom.to_owned());
             common.submissions.insert(&report.submission);
-            common.points += Cost::sum(&cause.costs);
-            if failure.broken.is_some() && proven.insert(name.to_owned()) {
+            common.points += cause.points;
+            if cause.example.is_proven && proven.insert(name.to_owned()) {
                 common.proven_count += 1;
             }
         }

@@ -29,7 +29,7 @@ pub(crate) fn table(reports: &[Report]) -> String {
     let from_roster = roster_columns(reports);
     let has_final = reports.iter().any(Report::has_final_column);
     let unchecked =
-        |report: &Report| report.unchecked_rules().into_iter().collect::<Vec<_>>().join(" ");
+        |report: &Report| Vec::from_iter(report.findings().unchecked_rules.clone()).join(" ");
     let mut optional_columns = vec![
         ("unchecked_rules", reports.iter().map(unchecked).collect()),
         ("grader_note", mixed::notes(reports)),

@@ -11,7 +11,6 @@ use super::{counted, student};
 use crate::error::GradeError;
 use crate::results::ledger::Transaction;
 use crate::results::{Decision, PICTURES, Report};
-use crate::run::report::PictureLink;
 use crate::students::intake::Upload;
 use crate::students::lms::{FeedbackFile, Lms, Recipient};
 use crate::students::roster::{Member, Roster};
@@ -139,7 +138,7 @@ impl Feedback<'_> {
                 .clone_into(&mut report.gradebook_remark);
         }
         let mut files = pictures_of_causes(&report, folder);
-        unlink_other_pictures(&mut report, &files);
+        report.retain_pictures(|path| files.iter().any(|(packed, _)| packed == path));
         files.push(("report.html".to_owned(), student::page(&report).into_bytes()));
 
         // The platform may show the file under the upload's name, so its format must match that
@@ -154,7 +153,7 @@ impl Feedback<'_> {
             Some("gz" | "tgz") => ("tar.gz", pack::gzip(&pack::tar(&files)?)?),
             Some("tar") => ("tar", pack::tar(&files)?),
             _ => {
-                unlink_other_pictures(&mut report, &[]);
+                report.retain_pictures(|_| false);
                 ("txt", student::markdown(&report).into_bytes())
             }
         };
@@ -166,8 +165,8 @@ impl Feedback<'_> {
 /// class too large.
 fn pictures_of_causes(report: &Report, folder: &Path) -> Vec<File> {
     let mut files = BTreeMap::new();
-    for cause in report.causes() {
-        if let Some(PictureLink::Page { path, .. }) = &cause.example.picture
+    for cause in &report.findings().causes {
+        if let Some(path) = &cause.example.picture
             && Path::new(path).parent() == Some(Path::new(PICTURES))
             && let Ok(content) = fs::read(folder.join(path))
         {
@@ -175,15 +174,4 @@ fn pictures_of_causes(report: &Report, folder: &Path) -> Vec<File> {
         }
     }
     files.into_iter().collect()
-}
-
-fn unlink_other_pictures(report: &mut Report, pictures: &[File]) {
-    let tests = report.parts.iter_mut().flat_map(|part| &mut part.tests);
-    for run in tests.flat_map(|test| &mut test.runs) {
-        if let Some(PictureLink::Page { path, .. }) = &run.picture
-            && pictures.iter().all(|(packed, _)| packed != path)
-        {
-            run.picture = None;
-        }
-    }
 }

@@ -32,7 +32,7 @@ use std::borrow::Cow;
 use std::collections::BTreeSet;
 use std::fmt::Display;
 
-use crate::results::{Cost, Passes, Report, TestReport};
+use crate::results::{CauseText, Passes, Report, TestReport};
 pub(crate) use crate::support::text::number;
 
 /// For example `1 test`, or `2.5 points`.
@@ -42,9 +42,9 @@ pub(crate) fn counted(count: impl Display, thing: &str) -> String {
 }
 
 /// For example `12 points in 3 tests`.
-fn penalty(costs: &[Cost<'_>]) -> String {
-    let points = counted(number(Cost::sum(costs)), "point");
-    format!("{points} in {}", counted(costs.len(), "test"))
+fn penalty(cause: &CauseText) -> String {
+    let points = counted(number(cause.points), "point");
+    format!("{points} in {}", counted(cause.tests.len(), "test"))
 }
 
 /// The names of all parts, in order. A submission may have been graded without some of them.

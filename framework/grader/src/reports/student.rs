@@ -5,8 +5,9 @@ use std::fmt::Write;
 
 use super::document::{self, Block, Link};
 use super::{assignment, counted, late_penalty_text, number, penalty, tally};
-use crate::results::{Cause, Cost, Doubt, PartReport, Report, Status, TestReport};
-use crate::run::report::{PictureLink, RunReport};
+use crate::results::{
+    CauseText, Doubt, FailedTest, PartReport, Report, Status, TestReport, failure_text,
+};
 use crate::run::verdict::Verdict;
 use crate::support::text::printable;
 
@@ -36,20 +37,21 @@ fn blocks(report: &Report) -> Vec<Block> {
     // With any other status, no test has run or the runs do not count.
     if report.status.is_of_runs() {
         blocks.extend(missing_crates(report));
-        let causes = report.causes();
-        for (number, cause) in (1..).zip(&causes) {
-            let heading = format!("Cause {number} of {}: {}", causes.len(), cause.title());
+        let findings = report.findings();
+        let causes = &findings.causes;
+        for (number, cause) in (1..).zip(causes) {
+            let heading = format!("Cause {number} of {}: {}", causes.len(), cause.title);
             blocks.push(Block::Heading(2, heading));
             blocks.extend(cause_blocks(cause));
         }
-        blocks.extend(section("Warnings", report.warnings().into_iter().collect()));
-        blocks.extend(section("Runs that do not count", undecided(report)));
+        blocks.extend(section("Warnings", &findings.warnings));
+        blocks.extend(section("Runs that do not count", &findings.undecided));
         blocks.push(Block::Heading(2, "Points".to_owned()));
         blocks.extend(report.why_points_are_waived().map(Block::Paragraph));
         blocks.extend(report.why_no_real_runs().map(|why| Block::Paragraph(why.to_owned())));
         blocks.extend(report.parts.iter().flat_map(part_blocks));
     }
-    let remarks: Vec<String> = report.all_remarks().collect();
+    let remarks = report.all_remarks();
     if !remarks.is_empty() {
         blocks.extend([Block::Heading(2, "Remarks".to_owned()), Block::Code(remarks.join("\n"))]);
     }
@@ -62,11 +64,11 @@ fn blocks(report: &Report) -> Vec<Block> {
     blocks
 }
 
-fn section(heading: &str, items: Vec<String>) -> Vec<Block> {
+fn section<'a>(heading: &str, items: impl IntoIterator<Item = &'a String>) -> Vec<Block> {
+    let items: Vec<_> = items.into_iter().map(|item| (item.clone(), None)).collect();
     if items.is_empty() {
         return Vec::new();
     }
-    let items = items.into_iter().map(|item| (item, None)).collect();
     vec![Block::Heading(2, heading.to_owned()), Block::List(items)]
 }
 
@@ -93,60 +95,40 @@ fn missing_crates(report: &Report) -> Vec<Block> {
     reasons.into_iter().flat_map(blocks).collect()
 }
 
-/// The message of a failed run. A student cannot replay a hidden test.
-fn failure_text(run: &RunReport, is_hidden: bool) -> String {
-    if is_hidden && !run.replay.is_empty() {
-        return run.text.replace(&run.replay, "only your instructor has this hidden test");
-    }
-    run.text.clone()
-}
-
-fn cause_blocks(cause: &Cause<'_>) -> Vec<Block> {
-    let is_hidden =
-        cause.costs.iter().any(|it| it.test.is_hidden && it.first.test == cause.example.test);
-    let cost = penalty(&cause.costs);
+fn cause_blocks(cause: &CauseText) -> Vec<Block> {
+    let example = &cause.example;
+    let cost = penalty(cause);
     let mut blocks =
         vec![Block::Paragraph(format!("Its failures cost {cost}. This is the simplest one:"))];
-    blocks.extend(link("The picture: what the servers did", cause.example).map(Block::Link));
-    blocks.push(Block::Code(failure_text(cause.example, is_hidden)));
-    if let Some(PictureLink::Missing(why)) = &cause.example.picture {
+    blocks.extend(link("The picture: what the servers did", &example.picture).map(Block::Link));
+    blocks.push(Block::Code(example.text.clone()));
+    if let Some(why) = &example.why_no_picture {
         blocks.push(Block::Paragraph(format!("There is no picture: {why}.")));
     }
-    let consequences: Vec<_> = cause.consequences().map(|message| (message, None)).collect();
+    let consequences: Vec<_> = cause.consequences.iter().map(|it| (it.clone(), None)).collect();
     if !consequences.is_empty() {
         let message = "These symptoms may follow from it. Look at them when you have fixed it:";
         blocks.extend([Block::Paragraph(message.to_owned()), Block::List(consequences)]);
     }
-    let line = |Cost { test, first, run_count, points }: &Cost<'_>| {
-        let runs = format!("{run_count} of {}", counted(test.runs.len(), "run"));
-        let name = &first.test;
-        let clock = first.clock;
-        let seed = first.seed;
-        let points = counted(number(*points), "point");
+    let line = |test: &FailedTest| {
+        let FailedTest { name, clock, seed, .. } = test;
+        let runs = format!("{} of {}", test.failed_count, counted(test.run_count, "run"));
+        let points = counted(number(test.points), "point");
         let text = format!("{name}: {points}, {runs}, first with seed {seed} ({clock} clock)");
-        (text, link("picture", first))
+        (text, link("picture", &test.picture))
     };
-    let introduction = match cause.example.minor() {
-        Some(_) => "It fails these tests. Its penalty is capped, and is taken from the first ones:",
-        None => "These tests failed for this cause:",
+    let introduction = if example.is_minor {
+        "It fails these tests. Its penalty is capped, and is taken from the first ones:"
+    } else {
+        "These tests failed for this cause:"
     };
     blocks.push(Block::Paragraph(introduction.to_owned()));
-    blocks.push(Block::List(cause.costs.iter().map(line).collect()));
+    blocks.push(Block::List(cause.tests.iter().map(line).collect()));
     blocks
 }
 
-fn link(text: &'static str, run: &RunReport) -> Option<Link> {
-    match &run.picture {
-        Some(PictureLink::Page { path, .. }) => Some(Link { text, path: path.clone() }),
-        _ => None,
-    }
-}
-
-fn undecided(report: &Report) -> Vec<String> {
-    let line = |run: &RunReport| {
-        format!("{}, {} clock, seed {}: {}", run.test, run.clock, run.seed, run.failure().symptom)
-    };
-    report.runs().filter(|run| !run.verdict.counts()).map(line).collect()
+fn link(text: &'static str, picture: &Option<String>) -> Option<Link> {
+    picture.clone().map(|path| Link { text, path })
 }
 
 /// The points of a part, and a row for each test that did not pass.
@@ -185,13 +167,14 @@ pub(crate) fn summary(report: &Report) -> String {
     for line in report.decision.comment.lines() {
         let _ = write!(text, "\n* from your instructor: {}", printable(line));
     }
-    for cause in report.causes() {
-        let _ = write!(text, "\n* {}; it costs {}", cause.title(), penalty(&cause.costs));
+    let findings = report.findings();
+    for cause in &findings.causes {
+        let _ = write!(text, "\n* {}; it costs {}", cause.title, penalty(cause));
     }
-    for warning in report.warnings() {
+    for warning in &findings.warnings {
         let _ = write!(text, "\n* warning: {warning}");
     }
-    let remarks = report.all_remarks().chain(report.why_points_are_waived());
+    let remarks = report.all_remarks().into_iter().chain(report.why_points_are_waived());
     for remark in remarks.chain(report.why_no_real_runs().map(str::to_owned)) {
         let _ = write!(text, "\n* {remark}");
     }

@@ -1,8 +1,6 @@
 //! Groups the failures of a submission by cause, so that a report shows each bug once.
 
-use std::collections::BTreeSet;
-
-use lab_report::{Failure, Note, counted};
+use lab_report::{Failure, counted};
 
 use super::report::Report;
 use super::test_report::TestReport;
@@ -135,32 +133,5 @@ impl Report {
                 "Minor failures cost at most {cap} for each rule, so failed tests keep {waived}."
             )
         })
-    }
-
-    /// Each warning once, without its prefix.
-    pub(crate) fn warnings(&self) -> BTreeSet<String> {
-        self.notes().iter().filter_map(Note::as_warning).map(|text| clean(&text)).collect()
-    }
-
-    /// The rules that the harness could not check in some run.
-    pub(crate) fn unchecked_rules(&self) -> BTreeSet<String> {
-        let mut unchecked = BTreeSet::new();
-        for note in self.notes() {
-            if let Note::ChecksOff { rules, .. } = note {
-                unchecked.extend(rules.iter().map(|rule| clean(rule)));
-            }
-        }
-        unchecked
-    }
-
-    /// One line for each remark about the submission's files, and for each check that the harness
-    /// could not do. These lines do not depend on the verdicts.
-    pub(crate) fn all_remarks(&self) -> impl Iterator<Item = String> {
-        let checks_off = self.notes().into_iter().filter(|it| matches!(it, Note::ChecksOff { .. }));
-        self.remarks.iter().cloned().chain(checks_off.map(|note| clean(&note.to_string())))
-    }
-
-    fn notes(&self) -> BTreeSet<Note> {
-        self.runs().flat_map(RunReport::notes).collect()
     }
 }

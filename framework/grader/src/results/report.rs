@@ -2,6 +2,7 @@
 //! `docs/formats.md` explains them.
 
 use std::collections::BTreeSet;
+use std::sync::Arc;
 use std::time::Instant;
 
 use lab_record::ClockKind;
@@ -11,6 +12,7 @@ use serde::{Deserialize, Serialize};
 use super::cap;
 use super::decision::Decision;
 use super::doubt::Doubt;
+use super::findings::Findings;
 use super::score::Score;
 use super::status::Status;
 use super::test_report::TestReport;
@@ -127,6 +129,9 @@ pub(crate) struct Report {
     /// together, or if the report was read from a log: `wall_s` is then the sum over its runs.
     #[serde(skip)]
     pub(crate) began: Option<Instant>,
+    /// If this is set, the views show it in place of the findings of the runs.
+    #[serde(skip)]
+    pub(super) findings: Option<Arc<Findings>>,
 }
 
 /// A part, with those of its tests that the user selected.

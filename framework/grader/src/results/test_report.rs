@@ -49,7 +49,9 @@ impl TestReport {
     }
 
     pub(crate) fn has_passed(&self) -> bool {
-        !self.runs.is_empty() && self.runs.iter().all(|run| run.verdict == Verdict::Pass)
+        let Passes { passed, counted, left_out } =
+            Passes::sum([self.virtual_clock, self.real_clock].into_iter());
+        passed > 0 && passed == counted + left_out
     }
 
     pub(super) fn finish(&mut self, weights: PerClock<u32>, curve: Curve, status: Status) {
