@@ -67,7 +67,7 @@ fn merge_for_table(request: &Request<'_>) -> Result<Vec<Report>, GradeError> {
         [only] => (only.shares.reports(), Vec::new()),
         _ => {
             let mut decisions = merge_decisions(&named.terms)?;
-            let joined = term.join(&mut decisions);
+            let joined = term.join(&mut decisions)?;
             (decisions.apply(joined.reports), [joined.notes, joined.namesakes].concat())
         }
     };
@@ -113,7 +113,7 @@ fn decisions_in(folder: &Path, role: Role) -> Result<Source, GradeError> {
     if !decisions.subjects().is_empty()
         && let Some(term) = Term::read(&folder.join(DEADLINES))?
     {
-        let totals = term.join(&mut decisions).reports;
+        let totals = term.join(&mut decisions)?.reports;
         decisions.bind(&totals);
     }
     Source::new(folder, role, Vec::new(), decisions)

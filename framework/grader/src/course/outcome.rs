@@ -10,7 +10,7 @@ use crate::results::{Decisions, Report, Subject};
 /// The changes that a command has made, and the flags that affect how `publish` records it.
 #[derive(Default)]
 pub(crate) struct Outcome {
-    /// The reports that the command has in memory, so that `publish` need not read their logs.
+    /// The abridged reports that the command has in memory. They count in place of their logs.
     pub(crate) fresh: Vec<Report>,
     pub(crate) reasons: Reasons,
     /// The download of the class, if the command names it.

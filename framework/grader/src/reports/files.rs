@@ -42,6 +42,7 @@ fn is_outdated(report: &Report, folder: &Path) -> bool {
 }
 
 fn write_again(report: &Report, folder: &Path) -> Result<(), GradeError> {
+    let report = &report.with_runs()?;
     // In format 1, `grading.json` is the only copy of the points, so it must not be rewritten.
     if results::read(folder, drop)?.is_scored {
         write_views(report, folder)

@@ -360,13 +360,30 @@ pub(crate) fn write(folder: &Path, head: Head, runs: &[RunReport]) {
 ///
 /// A line may be cut off because the machine stopped. This function skips it, and the grader
 /// repeats the run. Any other line that is not part of a log is an error.
-pub(crate) fn read(path: &Path, mut hear: impl FnMut(Entry)) -> Result<Head, GradeError> {
+pub(crate) fn read(path: &Path, hear: impl FnMut(Entry)) -> Result<Head, GradeError> {
+    let (file, bytes) = load(path)?;
+    parse(&file, &bytes, hear)
+}
+
+/// The path and the content of the log in a folder, or of the file itself.
+pub(super) fn load(path: &Path) -> Result<(PathBuf, Vec<u8>), GradeError> {
     let file = if path.is_dir() { path.join(FILE) } else { path.to_owned() };
-    let wrong = |why: String| GradeError::NotRead { path: file.clone(), why };
-    let bytes = std::fs::read(&file).map_err(|error| wrong(error.to_string()))?;
-    let text = String::from_utf8_lossy(&bytes); // the last line may be cut within a character
+    match std::fs::read(&file) {
+        Ok(bytes) => Ok((file, bytes)),
+        Err(error) => Err(GradeError::NotRead { path: file, why: error.to_string() }),
+    }
+}
+
+/// Like [`read`], for the content of `file`.
+pub(super) fn parse(
+    file: &Path,
+    bytes: &[u8],
+    mut hear: impl FnMut(Entry),
+) -> Result<Head, GradeError> {
+    let wrong = |why: String| GradeError::NotRead { path: file.to_owned(), why };
+    let text = String::from_utf8_lossy(bytes); // the last line may be cut within a character
     if text.lines().next().is_some_and(format_1::begins_submission) {
-        let report = format_1::report(&file).map_err(wrong)?;
+        let report = format_1::report(file).map_err(wrong)?;
         for run in report.runs() {
             let logged = LoggedRun { test: run.test.clone(), kept: None, run: run.clone() };
             hear(Entry::Run(Box::new(logged)));

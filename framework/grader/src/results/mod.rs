@@ -6,10 +6,11 @@
 //! A stress run has one log in its folder, `DIR/runs.jsonl`; a grading has one for each submission,
 //! `DIR/NAME/runs.jsonl`. Other commands write theirs to [`latest`]. `docs/stress.md` describes the lines.
 //!
-//! The views in `crate::reports` never read a log. They get a scored [`Report`], which [`reports`]
+//! The views in `crate::reports` never read a log. They get a scored [`Report`], which [`report()`]
 //! makes from the log of each submission, or a [`Tally`], to which [`read`] passes every run of a
 //! stress run.
 
+mod abridged;
 mod cap;
 mod causes;
 mod decision;
@@ -34,6 +35,7 @@ mod test_report;
 mod times;
 mod workplace;
 
+pub(crate) use abridged::Abridged;
 pub(crate) use causes::{Cause, Cost};
 pub(crate) use decision::{Decision, Ruling, Subject};
 pub(crate) use decisions::{Decisions, Names};
@@ -43,7 +45,7 @@ pub(crate) use findings::{CauseText, FailedTest, failure_text};
 pub(crate) use grade::EXCUSED;
 pub(crate) use reach::{Reach, Reaches};
 pub(crate) use report::{PartReport, Report, worst_code};
-pub(crate) use reports::{PICTURES, SOURCES, report, reports};
+pub(crate) use reports::{PICTURES, SOURCES, folders, report};
 pub(crate) use score::{Passes, Score};
 pub(crate) use status::Status;
 pub(crate) use tally::{Counts, Group, Tally, is_same_group};

@@ -129,7 +129,7 @@ pub(crate) struct Report {
     /// together, or if the report was read from a log: `wall_s` is then the sum over its runs.
     #[serde(skip)]
     pub(crate) began: Option<Instant>,
-    /// If this is set, the views show it in place of the findings of the runs.
+    /// For an abridged report: the findings of its runs.
     #[serde(skip)]
     pub(super) findings: Option<Arc<Findings>>,
 }
@@ -237,9 +237,11 @@ impl Report {
 
     /// A copy of the report with its runs removed.
     pub(crate) fn without_runs(&self) -> Self {
-        let mut report = self.clone();
-        let tests = report.parts.iter_mut().flat_map(|part| &mut part.tests);
-        tests.for_each(|test| test.runs.clear());
+        let mut report = Report { findings: None, ..self.clone() };
+        for test in report.tests_mut() {
+            test.runs = Vec::new();
+            test.origin = None;
+        }
         report
     }
 
@@ -289,7 +291,7 @@ impl Report {
         if test_runs.by_ref().take(HOPELESS).all(|run| failed.contains(run)) {
             left_out.extend(test_runs);
         }
-        for test in self.parts.iter_mut().flat_map(|part| &mut part.tests) {
+        for test in self.tests_mut() {
             test.runs.retain(|run| !left_out.contains(&&run.run()));
         }
         left_out
@@ -398,10 +400,7 @@ impl Report {
             }
         }
         let cap = self.minor_cap();
-        cap::apply(
-            &mut self.parts.iter_mut().flat_map(|it| &mut it.tests).collect::<Vec<_>>(),
-            cap,
-        );
+        cap::apply(&mut self.tests_mut().collect::<Vec<_>>(), cap);
         for part in &mut self.parts {
             part.score = Score::sum(part.tests.iter().map(|test| test.score));
         }
@@ -426,6 +425,10 @@ impl Report {
 
     pub(crate) fn tests(&self) -> impl Iterator<Item = &TestReport> {
         self.parts.iter().flat_map(|part| &part.tests)
+    }
+
+    pub(super) fn tests_mut(&mut self) -> impl Iterator<Item = &mut TestReport> {
+        self.parts.iter_mut().flat_map(|part| &mut part.tests)
     }
 
     pub(crate) fn runs(&self) -> impl Iterator<Item = &RunReport> {

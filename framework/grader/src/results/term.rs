@@ -8,7 +8,7 @@ use super::doubt::Doubt;
 use super::report::{Report, worst_code};
 use super::score::Score;
 use super::status::Status;
-use crate::run::report::PictureLink;
+use crate::error::GradeError;
 use crate::students::student::Student;
 use crate::support::text::{letters, number};
 
@@ -32,19 +32,19 @@ impl Report {
         report
     }
 
-    /// Puts `folder` in front of the paths of its pictures.
+    /// Puts `folder` in front of the paths of an abridged report's pictures.
     pub(crate) fn move_pictures(&mut self, folder: &str) {
-        let tests = self.parts.iter_mut().flat_map(|part| &mut part.tests);
-        for run in tests.flat_map(|test| &mut test.runs) {
-            if let Some(PictureLink::Page { path, .. }) = &mut run.picture {
-                *path = format!("{folder}/{path}");
-            }
+        for origin in self.tests_mut().flat_map(|test| &mut test.origin) {
+            origin.pictures = format!("{folder}/");
         }
     }
 
-    /// Combines one student's reports at the `deadlines`. If several deadlines have the same test,
-    /// the last submission counts for it.
-    pub(crate) fn from_deadlines(name: String, mut deadlines: Vec<Report>) -> Self {
+    /// Combines one student's abridged reports at the `deadlines`. If several deadlines have the
+    /// same test, the last submission counts for it.
+    pub(crate) fn from_deadlines(
+        name: String,
+        mut deadlines: Vec<Report>,
+    ) -> Result<Self, GradeError> {
         let mut term = Report::empty_term(name, &deadlines);
         let shares = keep_each_test_once(&mut deadlines);
         if deadlines.iter().any(|report| report.late.is_some() || report.has_decisions()) {
@@ -66,7 +66,8 @@ impl Report {
         }
         term.parts.sort_by(|one, other| one.part.cmp(&other.part));
         term.add_up();
-        term
+        term.renew_findings()?;
+        Ok(term)
     }
 
     /// A term report without any parts, which has only the facts that span all deadlines.

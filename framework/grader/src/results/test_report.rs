@@ -3,6 +3,7 @@
 use lab_record::ClockKind;
 use serde::{Deserialize, Serialize};
 
+use super::abridged::Origin;
 use super::score::{Passes, Score, test_share};
 use super::status::Status;
 use crate::lab::points::{Curve, PerClock};
@@ -25,7 +26,10 @@ pub(crate) struct TestReport {
     pub(crate) virtual_clock: Passes,
     #[serde(rename = "real")]
     pub(crate) real_clock: Passes,
+    /// Empty in an abridged report, which has their `origin` instead.
     pub(crate) runs: Vec<RunReport>,
+    #[serde(skip)]
+    pub(super) origin: Option<Origin>,
     /// Whether the test's crate is missing or does not compile. It then has no runs and no points.
     #[serde(default)]
     pub(crate) is_missing: bool,

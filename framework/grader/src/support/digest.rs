@@ -20,6 +20,17 @@ pub(crate) fn short_digest<'a>(texts: impl IntoIterator<Item = &'a str>) -> Stri
     digest(texts.into_iter().map(|text| ("", text.as_bytes())))[..16].to_owned()
 }
 
+/// Returns a CRC-32 of each block of `bytes`. Their digest takes a fraction of the time of that of
+/// the bytes, and misses an edit only if each edited block happens to keep its CRC.
+pub(crate) fn checksums(bytes: &[u8]) -> Vec<u8> {
+    const BLOCK_BYTES: usize = 16 << 10;
+    let mut sums = (bytes.len() as u64).to_be_bytes().to_vec();
+    for block in bytes.chunks(BLOCK_BYTES) {
+        sums.extend_from_slice(&crc32fast::hash(block).to_be_bytes());
+    }
+    sums
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -135,7 +135,7 @@ fn grade_folder(args: &GradeArgs, ledger: &mut Transaction) -> Result<u8, GradeE
     // After an interruption, keep the folder's earlier final results. If it has none, publish the
     // points so far, because an autograder with a time limit reads them.
     if interrupted() && before.iter().any(Report::is_final) {
-        print_table(args, &out, shown, cpu);
+        print_table(args, &out, shown, cpu)?;
         remark!("note    no result in `{}` has changed; the finished runs are kept", out.display());
         return Ok(exit_code::INTERRUPTED);
     }
@@ -169,7 +169,7 @@ fn grade_folder(args: &GradeArgs, ledger: &mut Transaction) -> Result<u8, GradeE
             shown.insert(name, own.decided(&report.decision));
         }
     }
-    let code = print_table(args, &out, shown, cpu);
+    let code = print_table(args, &out, shown, cpu)?;
     published.print();
     Ok(code)
 }
@@ -180,11 +180,11 @@ fn print_table(
     out: &Path,
     reports: BTreeMap<String, Report>,
     cpu: Option<String>,
-) -> u8 {
+) -> Result<u8, GradeError> {
     let reports: Vec<Report> = reports.into_values().collect();
     print::out(class::text(&reports));
     if let [report] = &reports[..] {
-        print::out(terminal::lost_points(report, &out.join(&report.submission)));
+        print::out(terminal::lost_points(&report.with_runs()?, &out.join(&report.submission)));
     }
     if let Some(cpu) = cpu {
         say!("{cpu}");
@@ -194,7 +194,7 @@ fn print_table(
     {
         say!("{}", autolab::line(report));
     }
-    results::worst_code(&reports)
+    Ok(results::worst_code(&reports))
 }
 
 /// Builds and runs the upload of each group. Also returns the number of builds.
@@ -221,9 +221,9 @@ fn grade_groups<'a>(
     for ((submission, group), (entry, place)) in submissions.into_iter().zip(groups).zip(places) {
         for entry in &group.others {
             let (report, place) = submission.share(&place, entry, setting)?;
-            students.push(Graded { entry, report, place });
+            students.push(Graded { entry, report: report.abridged(), place });
         }
-        students.push(Graded { entry, report: submission.report, place });
+        students.push(Graded { entry, report: submission.report.abridged(), place });
     }
     Ok((students, built_count))
 }

@@ -102,7 +102,7 @@ impl Term {
 
     /// Joins the deadlines into one report for each student. Applies the term's decisions about
     /// single deadlines, but not those about the total.
-    pub(crate) fn join(&self, decisions: &mut Decisions) -> Joined {
+    pub(crate) fn join(&self, decisions: &mut Decisions) -> Result<Joined, GradeError> {
         let headings = self.repeated_parts();
         // For each student, the report of each deadline so far.
         let mut students: Vec<Vec<Option<Report>>> = Vec::new();
@@ -153,7 +153,7 @@ impl Term {
             let all =
                 student.into_iter().zip(&blanks).map(|(it, blank)| it.unwrap_or(blank.clone()));
 
-            reports.push(Report::from_deadlines(name, all.collect()));
+            reports.push(Report::from_deadlines(name, all.collect())?);
         }
         if !unknown.is_empty() {
             let names = some_of(&unknown);
@@ -163,7 +163,7 @@ impl Term {
         }
         notes.extend(self.notes_on_repeats(&headings));
         reports.sort_by(|one, other| one.submission.cmp(&other.submission));
-        Joined { reports, notes, namesakes }
+        Ok(Joined { reports, notes, namesakes })
     }
 
     /// Gives a part its own heading if a deadline with another gradebook column repeats it. Both

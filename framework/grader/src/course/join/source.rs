@@ -8,7 +8,7 @@ use crate::error::GradeError;
 use crate::results::ledger::{
     COLUMN, Lineage, Part, ROSTER, SETTINGS, SIMILARITIES, Settings, Similarities,
 };
-use crate::results::{self, Decisions, Head, Report};
+use crate::results::{self, Abridged, Decisions, Head, Report};
 use crate::students::roster::Roster;
 
 pub(crate) struct Source {
@@ -53,7 +53,9 @@ impl Role {
 impl Source {
     /// Reads the results folder of one deadline.
     pub(crate) fn read(folder: &Path, role: Role) -> Result<Self, GradeError> {
-        let mut reports = results::reports(folder)?;
+        let read = |own: PathBuf| Ok(Abridged::read(&own)?.report);
+        let mut reports: Vec<Report> =
+            results::folders(folder)?.into_iter().map(read).collect::<Result<_, GradeError>>()?;
         Similarities::read(&folder.join(SIMILARITIES))?.mark(&mut reports);
         Settings::mark_outdated(&folder.join(SETTINGS), &mut reports)?;
         let mut decisions = role.decisions(folder)?;
@@ -77,7 +79,7 @@ impl Source {
             .collect();
         let line = |report: Report| {
             let folder = folder.join(&report.submission);
-            Ok(Line { head: results::read(&folder, drop)?, folder, report })
+            Ok(Line { head: Abridged::read(&folder)?.head, folder, report })
         };
         let lines = reports.into_iter().map(line).collect::<Result<_, GradeError>>()?;
         let roster = Roster::kept_at(&folder.join(ROSTER))?;

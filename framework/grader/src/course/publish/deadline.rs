@@ -15,11 +15,11 @@ use crate::results::ledger::{
     COLUMN, OFFERS, Offers, ROSTER, SCALE, SETTINGS, SIMILARITIES, Settings, Similarities,
     Transaction,
 };
-use crate::results::{self, Report};
+use crate::results::{Abridged, Report};
 use crate::students::lms::{GradeColumn, Lms};
 use crate::students::roster::Roster;
 
-/// The report of each student in the folder of a deadline, by name. `unreadable` gets a sentence for
+/// The abridged report of each student in the folder of a deadline, by name. `unreadable` gets a sentence for
 /// each log that is damaged.
 pub(super) fn students(
     ledger: &Transaction,
@@ -30,7 +30,8 @@ pub(super) fn students(
         fresh.into_iter().map(|report| (report.submission.clone(), report)).collect();
     let mut reports = Vec::new();
     for name in ledger.students() {
-        match fresh.remove(&name).map_or_else(|| results::report(&ledger.path(&name)), Ok) {
+        let logged = || Abridged::read(&ledger.path(&name)).map(|it| it.report);
+        match fresh.remove(&name).map_or_else(logged, Ok) {
             Ok(mut report) => {
                 report.submission = name;
                 reports.push(report);

@@ -38,7 +38,7 @@ use scale::Scaling;
 pub(crate) fn lines(ledger: &Transaction) -> Result<Vec<Report>, GradeError> {
     let mut decisions = Decisions::applied(ledger.folder())?;
     let reports = match Term::read(&ledger.path(DEADLINES))? {
-        Some(term) => term.join(&mut decisions).reports,
+        Some(term) => term.join(&mut decisions)?.reports,
         None => students(ledger, Vec::new(), &mut Vec::new())?,
     };
     Ok(decisions.apply(reports))
