@@ -14,8 +14,8 @@ use crate::error::GradeError;
 use crate::reports::closing::{Commands, Todo};
 use crate::reports::{class, files, mixed};
 use crate::results::ledger::{
-    COLUMN, DEADLINES, DECISIONS, EXPORTS, Exports, LINEAGE, Lock, OFFERS, OVERWRITTEN, ROSTER,
-    SCALE, Transaction,
+    COLUMN, Cache, DEADLINES, DECISIONS, EXPORTS, Exports, LINEAGE, Lock, OFFERS, OVERWRITTEN,
+    ROSTER, SCALE, Transaction,
 };
 use crate::results::{self, Decisions, Report};
 use crate::students::roster::Roster;
@@ -56,7 +56,8 @@ pub(crate) fn merge(request: &Request<'_>) -> Result<u8, GradeError> {
 
 fn merge_for_table(request: &Request<'_>) -> Result<Vec<Report>, GradeError> {
     let _locks = Lock::all(request.results, None)?;
-    let named = read(request)?;
+    let cache = &Cache::new(None, request.results);
+    let named = read(request, cache)?;
     named.edits.iter().for_each(|edit| remark!("note    {}", edit.what));
     let term = places::term(named.deadlines, Vec::new())?;
     for Deadline { shares, .. } in &term.deadlines {
@@ -67,7 +68,7 @@ fn merge_for_table(request: &Request<'_>) -> Result<Vec<Report>, GradeError> {
         [only] => (only.shares.reports(), Vec::new()),
         _ => {
             let mut decisions = merge_decisions(&named.terms)?;
-            let joined = term.join(&mut decisions)?;
+            let joined = term.join(&mut decisions, cache)?;
             (decisions.apply(joined.reports), [joined.notes, joined.namesakes].concat())
         }
     };
@@ -75,7 +76,7 @@ fn merge_for_table(request: &Request<'_>) -> Result<Vec<Report>, GradeError> {
     Ok(reports)
 }
 
-fn read(request: &Request<'_>) -> Result<Named, GradeError> {
+fn read(request: &Request<'_>, cache: &Cache) -> Result<Named, GradeError> {
     let mut sources = Vec::new();
     let mut terms = Vec::new();
     let mut edits = Vec::new();
@@ -85,7 +86,7 @@ fn read(request: &Request<'_>) -> Result<Named, GradeError> {
         let role = if is_out { Role::Out } else { Role::Named };
         let copies = folders_in(&folder.join(DEADLINES));
         if copies.is_empty() {
-            let source = Source::read(folder, role)?;
+            let source = Source::read(folder, role, cache)?;
             let reports: Vec<Report> =
                 source.lines.iter().map(|it| it.report.without_runs()).collect();
             for edit in edits_in(folder, &reports) {
@@ -98,25 +99,25 @@ fn read(request: &Request<'_>) -> Result<Named, GradeError> {
             }
             sources.push(source);
         } else if !is_out {
-            terms.push(decisions_in(folder, role)?);
+            terms.push(decisions_in(folder, role, cache)?);
         }
         for copy in copies {
-            sources.push(Source::read(&copy, Role::Named)?);
+            sources.push(Source::read(&copy, Role::Named, cache)?);
         }
     }
     Ok(Named { deadlines: places::by_deadline(sources), terms, edits })
 }
 
 /// Reads only the decisions of `folder`, which is the folder of a term or has no results.
-fn decisions_in(folder: &Path, role: Role) -> Result<Source, GradeError> {
+fn decisions_in(folder: &Path, role: Role, cache: &Cache) -> Result<Source, GradeError> {
     let mut decisions = role.decisions(folder)?;
     if !decisions.subjects().is_empty()
-        && let Some(term) = Term::read(&folder.join(DEADLINES))?
+        && let Some(term) = Term::read(&folder.join(DEADLINES), cache)?
     {
-        let totals = term.join(&mut decisions)?.reports;
+        let totals = term.join(&mut decisions, cache)?.reports;
         decisions.bind(&totals);
     }
-    Source::new(folder, role, Vec::new(), decisions)
+    Source::new(folder, role, Vec::new(), decisions, cache)
 }
 
 fn merge_decisions(terms: &[Source]) -> Result<Decisions, GradeError> {
@@ -127,7 +128,7 @@ fn merge_decisions(terms: &[Source]) -> Result<Decisions, GradeError> {
 }
 
 fn merge_into(ledger: &mut Transaction, request: &Request<'_>) -> Result<Published, GradeError> {
-    let mut named = read(request)?;
+    let mut named = read(request, ledger.cache())?;
     let edits = std::mem::take(&mut named.edits);
     let before = publish::lines(ledger)?;
     let was_term = !folders_in(&ledger.path(DEADLINES)).is_empty();
@@ -135,7 +136,7 @@ fn merge_into(ledger: &mut Transaction, request: &Request<'_>) -> Result<Publish
     let own = if was_term || before.is_empty() {
         None
     } else {
-        Some(Source::read(ledger.folder(), Role::Out)?)
+        Some(Source::read(ledger.folder(), Role::Out, ledger.cache())?)
     };
     // The results of one deadline must not be written over those of another.
     let is_other = |own: &Source| {
@@ -163,7 +164,9 @@ fn merge_into(ledger: &mut Transaction, request: &Request<'_>) -> Result<Publish
     } else {
         let mut sources = named.deadlines.pop().unwrap_or_default();
         sources.retain(|source| source.role != Role::Out);
-        sources.push(own.map_or_else(|| decisions_in(ledger.folder(), Role::Out), Ok)?);
+        sources.push(
+            own.map_or_else(|| decisions_in(ledger.folder(), Role::Out, ledger.cache()), Ok)?,
+        );
         let shares = Shares::join(&sources)?;
         copy_shares(&shares, &before, ledger)?;
         outcome.todos.extend(shares.missing());
@@ -192,15 +195,17 @@ fn merge_term(
     ledger: &mut Transaction,
 ) -> Result<(Term, Decisions), GradeError> {
     let copies = folders_in(&ledger.path(DEADLINES));
-    let copies =
-        copies.iter().map(|copy| Source::read(copy, Role::Copy)).collect::<Result<_, _>>()?;
+    let copies = copies
+        .iter()
+        .map(|copy| Source::read(copy, Role::Copy, ledger.cache()))
+        .collect::<Result<_, _>>()?;
     let term = places::term(deadlines, copies)?;
     for other in &terms {
         let mut exports = Exports::read(&ledger.path(EXPORTS))?;
         exports.join(&Exports::read(&other.folder.join(EXPORTS))?);
         ledger.write(EXPORTS, &exports.bytes())?;
     }
-    terms.push(decisions_in(ledger.folder(), Role::Out)?);
+    terms.push(decisions_in(ledger.folder(), Role::Out, ledger.cache())?);
     let mut decisions = merge_decisions(&terms)?;
     if terms.len() > 1 {
         ledger.write(LINEAGE, &joined_lineage(&terms).bytes())?;

@@ -9,11 +9,12 @@ use zip::CompressionMethod;
 use super::closing::Closing;
 use super::{counted, student};
 use crate::error::GradeError;
-use crate::results::ledger::Transaction;
+use crate::results::ledger::{Cache, Key, Transaction};
 use crate::results::{Decision, PICTURES, Report};
 use crate::students::intake::Upload;
 use crate::students::lms::{FeedbackFile, Lms, Recipient};
 use crate::students::roster::{Member, Roster};
+use crate::support::digest::{checksums, digest};
 use crate::support::pack::{self, File};
 use crate::support::print::some_of;
 
@@ -37,8 +38,7 @@ pub(crate) fn write(
     let (addressed, left_out) = address(lms, roster, reports);
     let platform = lms.platform().name();
     if !addressed.is_empty() {
-        let files: io::Result<Vec<File>> =
-            addressed.iter().map(|it| it.pack(&ledger.path(&it.report.submission))).collect();
+        let files: io::Result<Vec<File>> = addressed.iter().map(|it| it.pack(ledger)).collect();
         let bytes = files.and_then(|files| pack::zip(&files, CompressionMethod::Stored));
         ledger.write(ARCHIVE, &bytes.map_err(GradeError::not_written(&path))?)?;
         let count = counted(addressed.len(), "report");
@@ -122,8 +122,8 @@ fn address<'a>(
 }
 
 impl Feedback<'_> {
-    /// Packs the report and its pictures into one file. `folder` has the student's results.
-    fn pack(&self, folder: &Path) -> io::Result<File> {
+    /// Packs the report and its pictures into one file.
+    fn pack(&self, ledger: &Transaction) -> io::Result<File> {
         let mut report = self.report.clone();
         if self.file.is_shared {
             // Partners may read it, so it has only the results of the tests.
@@ -137,7 +137,7 @@ impl Feedback<'_> {
              any late penalty, any decision of your instructor, and any scaling."
                 .clone_into(&mut report.gradebook_remark);
         }
-        let mut files = pictures_of_causes(&report, folder);
+        let mut files = pictures_of_causes(&report, &ledger.path(&self.report.submission));
         report.retain_pictures(|path| files.iter().any(|(packed, _)| packed == path));
         files.push(("report.html".to_owned(), student::page(&report).into_bytes()));
 
@@ -148,9 +148,12 @@ impl Feedback<'_> {
         } else {
             ARCHIVE.to_owned()
         };
+        let compress = |ending, how: Compression| {
+            compressed(&files, ending, how, ledger.cache()).map(|content| (ending, content))
+        };
         let (ending, content) = match name.rsplit('.').next() {
-            Some("zip") => ("zip", pack::zip(&files, CompressionMethod::Deflated)?),
-            Some("gz" | "tgz") => ("tar.gz", pack::gzip(&pack::tar(&files)?)?),
+            Some("zip") => compress("zip", |it| pack::zip(it, CompressionMethod::Deflated))?,
+            Some("gz" | "tgz") => compress("tar.gz", |it| pack::gzip(&pack::tar(it)?))?,
             Some("tar") => ("tar", pack::tar(&files)?),
             _ => {
                 report.retain_pictures(|_| false);
@@ -159,6 +162,24 @@ impl Feedback<'_> {
         };
         Ok((format!("{}.{ending}", self.file.stem), content))
     }
+}
+
+type Compression = fn(&[File]) -> io::Result<Vec<u8>>;
+
+/// Compresses `files`, unless an earlier command has compressed the same ones for this `ending`.
+fn compressed(
+    files: &[File],
+    ending: &'static str,
+    compress: Compression,
+    cache: &Cache,
+) -> io::Result<Vec<u8>> {
+    let sums: Vec<_> = files.iter().map(|(path, content)| (path, checksums(content))).collect();
+    let inputs = digest(sums.iter().map(|(path, sums)| (path.as_str(), sums.as_slice())));
+    let key = Key { kind: ending, inputs: inputs.as_bytes() };
+    if let Some(bytes) = cache.find_bytes(&key) {
+        return Ok(bytes);
+    }
+    compress(files).inspect(|bytes| cache.add_bytes(&key, bytes.clone()))
 }
 
 /// The picture of each cause's example. A picture for every failed test would make the archive of a

@@ -76,7 +76,7 @@ pub(crate) struct Report {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     minor_cap: Option<u32>,
     #[serde(skip)]
-    is_real_left_out: bool,
+    pub(super) is_real_left_out: bool,
     pub(crate) parts: Vec<PartReport>,
     /// The columns of the roster for this submission.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]

@@ -5,6 +5,7 @@ use std::collections::BTreeSet;
 
 use super::decision::{Decision, Ruling};
 use super::doubt::Doubt;
+use super::ledger::Cache;
 use super::report::{Report, worst_code};
 use super::score::Score;
 use super::status::Status;
@@ -44,6 +45,7 @@ impl Report {
     pub(crate) fn from_deadlines(
         name: String,
         mut deadlines: Vec<Report>,
+        cache: &Cache,
     ) -> Result<Self, GradeError> {
         let mut term = Report::empty_term(name, &deadlines);
         let shares = keep_each_test_once(&mut deadlines);
@@ -66,7 +68,7 @@ impl Report {
         }
         term.parts.sort_by(|one, other| one.part.cmp(&other.part));
         term.add_up();
-        term.renew_findings()?;
+        term.renew_findings(cache)?;
         Ok(term)
     }
 

@@ -151,13 +151,13 @@ impl Class {
         lines
     }
 
-    /// All files of a folder of results, except for `.lock`, `.new` and `.secret`. A stopped
-    /// command leaves its runs and their secret there, for a later command to continue.
+    /// All files of a folder of results, except for `.cache`, `.lock`, `.new` and `.secret`. A
+    /// stopped command leaves its runs and their secret there, for a later command to continue.
     pub(crate) fn files(&self, folder: &str) -> BTreeMap<PathBuf, Vec<u8>> {
         fn add(path: &Path, files: &mut BTreeMap<PathBuf, Vec<u8>>) {
             for entry in fs::read_dir(path).into_iter().flatten().flatten() {
                 match fs::read(entry.path()) {
-                    _ if [".new", ".lock", ".secret", ".gitignore"]
+                    _ if [".cache", ".new", ".lock", ".secret", ".gitignore"]
                         .iter()
                         .any(|name| entry.file_name() == *name) => {}
                     Ok(bytes) => drop(files.insert(entry.path(), bytes)),

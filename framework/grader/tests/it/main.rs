@@ -5,6 +5,7 @@ mod again;
 mod arithmetic;
 mod attempts;
 mod builds;
+mod cache;
 mod canvas_class;
 mod cap;
 mod causes;

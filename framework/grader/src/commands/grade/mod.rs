@@ -59,7 +59,7 @@ fn grade_folder(args: &GradeArgs, ledger: &mut Transaction) -> Result<u8, GradeE
     };
     let folder = Path::new(folder);
     let out = ledger.folder().to_owned();
-    if Term::read(&out.join(DEADLINES))?.is_some() {
+    if Term::read(&out.join(DEADLINES), ledger.cache())?.is_some() {
         let why = format!("`{}` is the folder of a term", out.display());
         return Err(GradeError::usage(
             why,

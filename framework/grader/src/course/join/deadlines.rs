@@ -14,7 +14,7 @@ use crate::error::GradeError;
 use crate::lab::points::part_of;
 use crate::reports::gradebook::{self};
 use crate::reports::{lateness, part_names};
-use crate::results::ledger::{COLUMN, DEADLINES, Offers};
+use crate::results::ledger::{COLUMN, Cache, DEADLINES, Offers};
 use crate::results::{Decisions, Report};
 use crate::students::identity::{Identity, Key, Match, Proof, identify};
 use crate::students::intake::{FreeNames, stem};
@@ -86,10 +86,10 @@ impl Deadline {
 
 impl Term {
     /// Reads the `deadlines` of a term. `None` if there are none.
-    pub(crate) fn read(deadlines: &Path) -> Result<Option<Self>, GradeError> {
+    pub(crate) fn read(deadlines: &Path, cache: &Cache) -> Result<Option<Self>, GradeError> {
         let mut all = Vec::new();
         for folder in folders_in(deadlines) {
-            let copy = Source::read(&folder, Role::Copy)?;
+            let copy = Source::read(&folder, Role::Copy, cache)?;
             all.push(Deadline {
                 name: name_of(&folder),
                 former_name: None,
@@ -102,7 +102,11 @@ impl Term {
 
     /// Joins the deadlines into one report for each student. Applies the term's decisions about
     /// single deadlines, but not those about the total.
-    pub(crate) fn join(&self, decisions: &mut Decisions) -> Result<Joined, GradeError> {
+    pub(crate) fn join(
+        &self,
+        decisions: &mut Decisions,
+        cache: &Cache,
+    ) -> Result<Joined, GradeError> {
         let headings = self.repeated_parts();
         // For each student, the report of each deadline so far.
         let mut students: Vec<Vec<Option<Report>>> = Vec::new();
@@ -153,7 +157,7 @@ impl Term {
             let all =
                 student.into_iter().zip(&blanks).map(|(it, blank)| it.unwrap_or(blank.clone()));
 
-            reports.push(Report::from_deadlines(name, all.collect())?);
+            reports.push(Report::from_deadlines(name, all.collect(), cache)?);
         }
         if !unknown.is_empty() {
             let names = some_of(&unknown);

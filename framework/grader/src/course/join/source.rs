@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 
 use crate::error::GradeError;
 use crate::results::ledger::{
-    COLUMN, Lineage, Part, ROSTER, SETTINGS, SIMILARITIES, Settings, Similarities,
+    COLUMN, Cache, Lineage, Part, ROSTER, SETTINGS, SIMILARITIES, Settings, Similarities,
 };
 use crate::results::{self, Abridged, Decisions, Head, Report};
 use crate::students::roster::Roster;
@@ -52,15 +52,15 @@ impl Role {
 
 impl Source {
     /// Reads the results folder of one deadline.
-    pub(crate) fn read(folder: &Path, role: Role) -> Result<Self, GradeError> {
-        let read = |own: PathBuf| Ok(Abridged::read(&own)?.report);
+    pub(crate) fn read(folder: &Path, role: Role, cache: &Cache) -> Result<Self, GradeError> {
+        let read = |own: PathBuf| Ok(Abridged::read(&own, cache)?.report);
         let mut reports: Vec<Report> =
             results::folders(folder)?.into_iter().map(read).collect::<Result<_, GradeError>>()?;
         Similarities::read(&folder.join(SIMILARITIES))?.mark(&mut reports);
         Settings::mark_outdated(&folder.join(SETTINGS), &mut reports)?;
         let mut decisions = role.decisions(folder)?;
         decisions.bind(&reports);
-        Source::new(folder, role, reports, decisions)
+        Source::new(folder, role, reports, decisions, cache)
     }
 
     pub(crate) fn new(
@@ -68,6 +68,7 @@ impl Source {
         role: Role,
         reports: Vec<Report>,
         decisions: Decisions,
+        cache: &Cache,
     ) -> Result<Self, GradeError> {
         let lineage = Lineage::new(folder, &reports, &decisions)?;
         let parts = reports
@@ -79,7 +80,7 @@ impl Source {
             .collect();
         let line = |report: Report| {
             let folder = folder.join(&report.submission);
-            Ok(Line { head: Abridged::read(&folder)?.head, folder, report })
+            Ok(Line { head: Abridged::read(&folder, cache)?.head, folder, report })
         };
         let lines = reports.into_iter().map(line).collect::<Result<_, GradeError>>()?;
         let roster = Roster::kept_at(&folder.join(ROSTER))?;

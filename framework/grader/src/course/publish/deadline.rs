@@ -30,8 +30,9 @@ pub(super) fn students(
         fresh.into_iter().map(|report| (report.submission.clone(), report)).collect();
     let mut reports = Vec::new();
     for name in ledger.students() {
-        let logged = || Abridged::read(&ledger.path(&name)).map(|it| it.report);
-        match fresh.remove(&name).map_or_else(logged, Ok) {
+        // The log of a fresh report is read too, so that the next command finds it in the cache.
+        let logged = Abridged::read(&ledger.path(&name), ledger.cache());
+        match fresh.remove(&name).map_or(logged.map(|it| it.report), Ok) {
             Ok(mut report) => {
                 report.submission = name;
                 reports.push(report);

@@ -37,8 +37,8 @@ use scale::Scaling;
 /// Reads the students' reports with their decisions applied, before the command changes anything.
 pub(crate) fn lines(ledger: &Transaction) -> Result<Vec<Report>, GradeError> {
     let mut decisions = Decisions::applied(ledger.folder())?;
-    let reports = match Term::read(&ledger.path(DEADLINES))? {
-        Some(term) => term.join(&mut decisions)?.reports,
+    let reports = match Term::read(&ledger.path(DEADLINES), ledger.cache())? {
+        Some(term) => term.join(&mut decisions, ledger.cache())?.reports,
         None => students(ledger, Vec::new(), &mut Vec::new())?,
     };
     Ok(decisions.apply(reports))
@@ -66,7 +66,8 @@ pub(crate) fn remember_column(
         return Ok(());
     }
     let roster = match Roster::kept_at(&ledger.path(ROSTER))? {
-        None => Term::read(&ledger.path(DEADLINES))?.and_then(|term| term.last_roster().cloned()),
+        None => Term::read(&ledger.path(DEADLINES), ledger.cache())?
+            .and_then(|term| term.last_roster().cloned()),
         kept => kept,
     };
     scale::remember(ledger, roster.as_ref(), scaling)?;
@@ -98,7 +99,7 @@ pub(crate) fn publish(
     let folder = ledger.folder().to_owned();
     let has_other_roster = fs::read(folder.join(ROSTER)).ok() != fs::read(ledger.path(ROSTER)).ok();
 
-    let term = Term::read(&ledger.path(DEADLINES))?;
+    let term = Term::read(&ledger.path(DEADLINES), ledger.cache())?;
     // A grading can take an hour, and a row that was saved meanwhile counts.
     if outcome.decisions.is_none() {
         ledger.watch_decisions();

@@ -58,7 +58,8 @@ impl Draft<'_> {
     /// applied yet.
     fn totals(&mut self, term: &Term) -> Result<Vec<Report>, GradeError> {
         term.deadlines.iter().try_for_each(|deadline| self.compare_decisions(deadline))?;
-        let Joined { reports, notes, namesakes } = term.join(&mut self.decisions)?;
+        let Joined { reports, notes, namesakes } =
+            term.join(&mut self.decisions, self.ledger.cache())?;
         notes.iter().for_each(|note| self.closing.note(note));
         for sentence in namesakes {
             let merge = self.closing.commands.merge();

@@ -9,8 +9,10 @@
 //! * `offers`: the grades that the grader has written to the folder's gradebook files.
 //! * `exports`: the grades that it has seen in the learning platform's exports.
 //! * `similarities`: the submissions that resemble the reference solution.
+//! * `cache`: values that are slow to compute from the results.
 
 mod books;
+mod cache;
 mod exports;
 pub(crate) mod history;
 mod journal;
@@ -23,6 +25,7 @@ mod stored;
 mod transaction;
 
 pub(crate) use books::Books;
+pub(crate) use cache::{Cache, Key};
 pub(crate) use exports::{ExportedCell, Exports};
 pub(crate) use lineage::{Lineage, Part};
 pub(crate) use lock::Lock;
@@ -33,6 +36,7 @@ pub(crate) use transaction::Transaction;
 
 pub(crate) const NEW: &str = ".new";
 pub(crate) const PREVIOUS: &str = ".previous";
+const CACHE: &str = ".cache";
 pub(crate) const SETTINGS: &str = ".settings.json";
 /// The secret for the seeds, unless a flag names another one. It is no part of a transaction,
 /// because the runs of a killed command need it too.

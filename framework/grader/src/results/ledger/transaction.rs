@@ -12,7 +12,7 @@ use walkdir::WalkDir;
 
 use super::history::{self, Revision};
 use super::journal::{self, Journal};
-use super::{DEADLINES, DECISIONS, Lock, NEW, PREVIOUS, stored};
+use super::{Cache, DEADLINES, DECISIONS, Lock, NEW, PREVIOUS, stored};
 use crate::error::GradeError;
 use crate::results::{FILE, PICTURES};
 use crate::support::files::{
@@ -32,6 +32,7 @@ pub(crate) struct Transaction {
     graded: BTreeSet<String>,
     /// `decisions.csv` as the command has read it. No lock keeps an editor from saving that file.
     decisions: Option<Vec<u8>>,
+    cache: Cache,
     locks: Vec<Lock>,
     is_new_folder: bool,
 }
@@ -44,12 +45,20 @@ impl Transaction {
         work: impl FnOnce(&mut Transaction) -> Result<T, GradeError>,
     ) -> Result<T, GradeError> {
         let is_new_folder = !folder.exists();
+        let cache = Cache::new(Some(folder), read);
         let done = Lock::all(read, Some(folder)).and_then(|locks| {
             let folder = folder.to_owned();
             let touched = BTreeSet::new();
             let graded = BTreeSet::new();
-            let mut transaction =
-                Transaction { folder, touched, graded, decisions: None, locks, is_new_folder };
+            let mut transaction = Transaction {
+                folder,
+                touched,
+                graded,
+                decisions: None,
+                cache,
+                locks,
+                is_new_folder,
+            };
             transaction.watch_decisions();
             transaction.tidy();
             ignore_in_git(transaction.folder())?;
@@ -66,6 +75,11 @@ impl Transaction {
 
     pub(crate) fn folder(&self) -> &Path {
         &self.folder
+    }
+
+    /// The cache of all locked folders. A commit saves it.
+    pub(crate) fn cache(&self) -> &Cache {
+        &self.cache
     }
 
     /// Makes the commit fail, rather than replace what is saved in `decisions.csv` from now on.
@@ -180,6 +194,7 @@ impl Transaction {
         };
         if self.touched.iter().all(is_same) {
             self.graded.clear();
+            self.cache.save();
             return Ok(None);
         }
         let number = history::numbers(&self.folder).last().map_or(1, |last| last + 1);
@@ -215,6 +230,7 @@ impl Transaction {
         moves.push((format!("{NEW}/{RECORD}"), history::file(number)));
         Journal { number, moves }.commit(&self.folder, |name| self.check_unchanged(name))?;
         self.graded.clear();
+        self.cache.save();
         Ok(Some(number))
     }
 
