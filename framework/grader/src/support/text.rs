@@ -23,7 +23,8 @@ pub(crate) fn is_binary(text: &str) -> bool {
 
 /// Normalises text to Unicode NFC. macOS writes `ë` as two characters, and other systems as one.
 pub(crate) fn composed(text: &str) -> String {
-    text.nfc().collect()
+    // Most text is ASCII, which is normalised already.
+    if text.is_ascii() { text.to_owned() } else { text.nfc().collect() }
 }
 
 /// Normalises a name for comparisons that ignore the letter case and the encoding of accents.
