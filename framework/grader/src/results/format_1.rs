@@ -62,6 +62,10 @@ impl NotPassed {
 
 /// Whether `line` is the first one in the log of a submission.
 pub(super) fn begins_submission(line: &str) -> bool {
+    // A head is long, and the search takes a fraction of the time of parsing it.
+    if !line.contains("depends_on") {
+        return false;
+    }
     let head: Value = serde_json::from_str(line).unwrap_or_default();
     head["format"] == 1 && head["depends_on"].is_string()
 }

@@ -263,7 +263,8 @@ impl Report {
             self.status = Status::Graded;
         }
         let Some(test) = self.test(&result.test) else { return };
-        match test.runs.iter_mut().find(|run| run.run() == result.run()) {
+        match test.runs.iter_mut().find(|run| run.seed == result.seed && run.clock == result.clock)
+        {
             Some(earlier) => *earlier = result,
             None => test.runs.push(result),
         }

@@ -4,7 +4,7 @@
 use std::path::PathBuf;
 
 use super::ledger::Transaction;
-use super::{FILE, Head, Status, read};
+use super::{Abridged, FILE, Head, Status, read};
 use crate::error::GradeError;
 use crate::students::intake::shown;
 use crate::support::files::{names_in, remove};
@@ -37,7 +37,8 @@ impl Workplace {
             let why = format!("`{}` is in the way of results, and has none", own.display());
             return Err(GradeError::usage(why, "the same command with another --out"));
         }
-        let old = own.join(FILE).exists().then(|| read(&own, drop).unwrap_or_default());
+        let old_head = || Abridged::read(&own, ledger.cache()).map(|it| it.head);
+        let old = own.join(FILE).exists().then(|| old_head().unwrap_or_default());
         let status = old.as_ref().and_then(|old| old.report.as_ref()).map(|report| report.status);
         let is_empty = status.is_some_and(|it| it.is_absent() || it == Status::NotGraded);
         let old = if is_empty { None } else { old };

@@ -197,9 +197,12 @@ impl Submission {
     /// Takes the pending runs from the log in `folder`, if that has the same sources and settings.
     /// So copies of one solution get the same points under the real clock too.
     pub(super) fn take_runs_from(&mut self, folder: &Path, plan: &Plan) {
+        if self.open.is_empty() {
+            return;
+        }
         let Some(Results { head, .. }) = &self.results else { return };
         let Some((other, runs)) = reusable_runs(folder, head) else { return };
-        if self.open.is_empty() || other.sources != head.sources {
+        if other.sources != head.sources {
             return;
         }
         for run in runs {
