@@ -190,7 +190,12 @@ impl Submission {
         {
             log.head(head.clone())?;
         }
-        submission.write();
+        // Without pending runs, the files would only be replaced at the end of the grading.
+        if submission.open.is_empty() {
+            submission.score();
+        } else {
+            submission.write();
+        }
         Ok((submission, place))
     }
 
@@ -395,10 +400,14 @@ impl Submission {
         self.open.extract_if(.., |open| left_out.contains(&&*open)).collect()
     }
 
-    /// Calculates the score so far, and writes it.
-    pub(crate) fn write(&mut self) {
+    fn score(&mut self) {
         self.report.set_complete(self.open.is_empty());
         self.report.finish(interrupted());
+    }
+
+    /// Calculates the score so far, and writes it.
+    pub(crate) fn write(&mut self) {
+        self.score();
         if let Some(results) = &self.results {
             let written = files::write_submission(&self.report, &results.folder);
             self.keep_first_error(written);
