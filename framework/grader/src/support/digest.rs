@@ -12,7 +12,8 @@ pub(crate) fn digest<'a>(pieces: impl IntoIterator<Item = (&'a str, &'a [u8])>) 
             hash.update(part);
         }
     }
-    hash.finalize().iter().map(|byte| format!("{byte:02x}")).collect()
+    let bytes = hash.finalize();
+    bytes.as_chunks().0.iter().map(|half| format!("{:032x}", u128::from_be_bytes(*half))).collect()
 }
 
 /// Returns a hash of 16 hexadecimal digits. It depends on the order of the texts.

@@ -53,7 +53,9 @@ pub(crate) fn printable(text: &str) -> String {
 
 /// Only the letters and digits of a name, folded.
 pub(crate) fn letters(name: &str) -> String {
-    folded(name).chars().filter(|symbol| is_of_word(*symbol)).collect()
+    let mut letters = folded(name);
+    letters.retain(is_of_word);
+    letters
 }
 
 /// Parses a number with a decimal point or a decimal comma.
@@ -63,6 +65,11 @@ pub(crate) fn decimal(text: &str) -> Option<f64> {
 
 /// Formats a number with at most two decimals, and without trailing zeros.
 pub(crate) fn number(points: f64) -> String {
+    // Most points are whole, and an integer is formatted several times as fast.
+    let whole = points as u32;
+    if f64::from(whole).to_bits() == points.to_bits() {
+        return whole.to_string();
+    }
     let text = format!("{points:.2}");
     text.trim_end_matches('0').trim_end_matches('.').to_owned()
 }

@@ -96,8 +96,7 @@ impl Draft<'_> {
         lateness::without_policy(&reports).into_iter().for_each(|it| self.closing.note(it));
         files::refresh(self.ledger, &reports)?;
         if let Some((roster, target)) = import {
-            let reports = reports.iter().map(Report::without_runs).collect();
-            self.write_gradebook(roster, vec![Sheet { target, reports }])?;
+            self.write_gradebook(roster, vec![Sheet { target, reports: reports.clone() }])?;
         }
         feedback::write(self.ledger, roster.as_ref(), &reports, &mut self.closing)?;
         if roster.is_some() {
@@ -139,7 +138,7 @@ impl Draft<'_> {
     ) -> Result<Option<Target<'a>>, GradeError> {
         let file = self.ledger.path(SCALE);
         let target = scale::target(roster, column, &file)?;
-        let decided: Vec<_> = reports.iter().map(|it| self.decided(&it.without_runs())).collect();
+        let decided: Vec<_> = reports.iter().map(|it| self.decided(it)).collect();
         let fit = scale::check_fit(target, &decided, &file, &self.closing.commands.decide());
         Ok(fit.map(|()| target).map_err(|todo| self.closing.todos.push(todo)).ok())
     }

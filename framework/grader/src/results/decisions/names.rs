@@ -16,7 +16,10 @@ pub(crate) struct Names(BTreeMap<String, BTreeSet<String>>);
 
 impl Names {
     pub(crate) fn add(&mut self, name: &str, student: Option<&Student>, cells: &[Cell]) {
-        let is_id = |cell: &&Cell| ID_ENDINGS.iter().any(|it| letters(&cell.column).ends_with(it));
+        let is_id = |cell: &&Cell| {
+            let heading = letters(&cell.column);
+            ID_ENDINGS.iter().any(|it| heading.ends_with(it))
+        };
         let ids = cells.iter().filter(is_id).map(|cell| &cell.value);
         let own = student.into_iter().flat_map(|student| {
             student

@@ -155,9 +155,14 @@ impl Decisions {
 
     /// Matches the rows to the students of `reports`, which all belong to one deadline.
     pub(crate) fn bind(&mut self, reports: &[Report]) {
-        let mut names = Names::default();
-        reports.iter().for_each(|it| names.add(&it.submission, it.student.as_ref(), &it.roster));
-        self.bind_to(reports.first().map_or("", |report| &report.deadline), &names);
+        let deadline = reports.first().map_or("", |report| &report.deadline);
+        if self.rows.iter().any(|row| row.deadline.eq_ignore_ascii_case(deadline)) {
+            let mut names = Names::default();
+            reports
+                .iter()
+                .for_each(|it| names.add(&it.submission, it.student.as_ref(), &it.roster));
+            self.bind_to(deadline, &names);
+        }
     }
 
     /// Returns the reports of one deadline with the decisions applied.
