@@ -4,7 +4,7 @@
 //! layout and names do not count, and neither does the code of the skeletons.
 
 use std::collections::{BTreeMap, HashSet};
-use std::hash::{DefaultHasher, Hash, Hasher};
+use std::hash::{DefaultHasher, Hasher};
 use std::path::Path;
 
 use rustc_lexer::TokenKind;
@@ -19,6 +19,10 @@ const SEQUENCE_LENGTH: usize = 20;
 /// A submission gets a remark if it contains this percentage of the runs of a reference crate.
 /// Independent Rafts stay below it.
 const COPIED_PERCENT_MIN: usize = 30;
+
+/// The hash of a run is a polynomial in this odd number, with a coefficient for each token.
+const HASH_BASE: u64 = 0x9e37_79b9_7f4a_7c15;
+const WEIGHT_OF_FIRST: u64 = HASH_BASE.wrapping_pow(SEQUENCE_LENGTH as u32 - 1);
 
 const KEYWORDS: [&str; 16] = [
     "as", "else", "enum", "fn", "for", "if", "impl", "in", "let", "loop", "match", "mut", "return",
@@ -64,14 +68,23 @@ impl Reference {
 }
 
 fn runs(sources: &Sources, krate: &str) -> HashSet<u64> {
-    let hash = |run: &[&str]| {
+    let hash = |word: &&str| {
         let mut hasher = DefaultHasher::new();
-        run.hash(&mut hasher);
+        hasher.write(word.as_bytes());
         hasher.finish()
     };
     let mut runs = HashSet::new();
     for text in sources.only(|other| other == krate).files.values() {
-        runs.extend(normalised(text).windows(SEQUENCE_LENGTH).map(hash));
+        // A rolling hash: each step adds one token, and drops the one that leaves the run.
+        let words: Vec<u64> = normalised(text).iter().map(hash).collect();
+        let mut run = 0_u64;
+        for (at, word) in words.iter().enumerate() {
+            run = run.wrapping_mul(HASH_BASE).wrapping_add(*word);
+            if let Some(first) = (at + 1).checked_sub(SEQUENCE_LENGTH) {
+                runs.insert(run);
+                run = run.wrapping_sub(words[first].wrapping_mul(WEIGHT_OF_FIRST));
+            }
+        }
     }
     runs
 }
