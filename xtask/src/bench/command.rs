@@ -4,7 +4,9 @@ use anyhow::{Result, ensure};
 use xshell::Shell;
 
 use super::driver::Bench;
-use super::{checkout, commands, grading, handout, large_store, search, serve, state, stress};
+use super::{
+    checkout, class, commands, grading, handout, large_store, search, serve, state, stress,
+};
 use crate::figures::Figures;
 use crate::steps;
 
@@ -34,6 +36,8 @@ const STEPS: &[Step] = &[
     Step::new("commands::go", "test a solution in Go", commands::go),
     Step::new("grading::cost", "a default grading of correct code", grading::cost),
     Step::new("grading::luck", "the points of flaky code under ten secrets", grading::luck),
+    Step::new("class::usual", "grade, decide, undo and merge for 100 students", class::usual),
+    Step::new("class::large", "the same for 1,000 students", class::large),
     Step::new("search::cost", "the randomized tests of a grading", search::cost),
     Step::new("search::catch", "the time until they catch a rare mutant", search::catch),
     Step::new("state", "the time and space of real state in reports", state::measure),

@@ -2,6 +2,7 @@
 //! measured in the same run. `docs/figures.md` has the methods.
 
 mod checkout;
+mod class;
 mod cluster;
 mod command;
 mod commands;
