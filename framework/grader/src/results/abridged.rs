@@ -2,7 +2,7 @@
 //! student, and fetches the runs only of those whose files it writes.
 
 use std::mem;
-use std::path::{Path, PathBuf};
+use std::path::Path;
 use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
@@ -10,30 +10,11 @@ use serde::{Deserialize, Serialize};
 use super::file::Head;
 use super::findings::Findings;
 use super::ledger::{Cache, Key};
+use super::origin::{Origin, Store};
 use super::report::Report;
 use super::reports::Logged;
 use crate::error::GradeError;
 use crate::run::report::{PictureLink, RunReport};
-
-/// Where the runs of a test of an abridged report are.
-#[derive(Clone, Debug)]
-pub(super) struct Origin {
-    store: Arc<Store>,
-    /// The index of the test among those of the store.
-    place: usize,
-    /// The text to put in front of the paths of its pictures.
-    pub(super) pictures: String,
-}
-
-#[derive(Debug)]
-enum Store {
-    /// The runs of each test.
-    Memory(Vec<Vec<RunReport>>),
-    Log {
-        folder: PathBuf,
-        fingerprint: String,
-    },
-}
 
 /// The results in the folder of one student.
 pub(crate) struct Abridged {

@@ -3,7 +3,7 @@
 use lab_record::ClockKind;
 use serde::{Deserialize, Serialize};
 
-use super::abridged::Origin;
+use super::origin::Origin;
 use super::score::{Passes, Score, test_share};
 use super::status::Status;
 use crate::lab::points::{Curve, PerClock};
