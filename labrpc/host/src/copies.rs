@@ -49,7 +49,7 @@ impl Network {
         });
         let count = due.len();
         for (after, packet) in due {
-            self.shared.duplicate(after, packet);
+            self.shared.duplicate(after, Box::new(packet));
         }
         count
     }

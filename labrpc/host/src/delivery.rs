@@ -24,7 +24,7 @@ use crate::tap::{Cause, Stage};
 
 /// A call to a server that can be reached. `plan` says whether a message of it is lost.
 pub(crate) struct Call {
-    pub(crate) packet: Packet,
+    pub(crate) packet: Box<Packet>,
     server: Arc<Server>,
     completer: Completer<Vec<u8>>,
     plan: Plan,
@@ -78,7 +78,7 @@ impl Shared {
         if state.registry.get_end(end).revoked {
             return;
         }
-        let packet = state.packet(end, method, request, place);
+        let packet = Box::new(state.packet(end, method, request, place));
         let route = state.route(&packet);
         drop(state);
 
@@ -173,9 +173,9 @@ impl Shared {
     fn handle(
         self: &Arc<Self>,
         stage: Stage,
-        mut packet: Packet,
+        mut packet: Box<Packet>,
         server: Arc<Server>,
-        then: impl FnOnce(Packet, Arc<Server>) + Send + 'static,
+        then: impl FnOnce(Box<Packet>, Arc<Server>) + Send + 'static,
     ) {
         server.dispatched.fetch_add(1, Relaxed);
         packet.reached = Some(server.machine.id());
@@ -193,7 +193,7 @@ impl Shared {
 
     /// Sends the reply back after the handler has returned, unless the call has failed meanwhile.
     /// Runs on the server's machine.
-    fn returned(self: &Arc<Self>, packet: Packet, server: Arc<Server>, plan: Plan) {
+    fn returned(self: &Arc<Self>, packet: Box<Packet>, server: Arc<Server>, plan: Plan) {
         let mut state = self.state.lock();
         let entry = remove(&mut state.in_flight, |entry| entry.call == packet.id);
         let entry = entry.filter(|entry| !entry.is_dead(&state.registry));
@@ -242,7 +242,7 @@ impl Shared {
 
     /// Delivers the request a second time, after the delay `after`. Nobody waits for the second
     /// reply.
-    pub(crate) fn duplicate(self: &Arc<Self>, after: Duration, packet: Packet) {
+    pub(crate) fn duplicate(self: &Arc<Self>, after: Duration, packet: Box<Packet>) {
         let shared = Arc::clone(self);
         let arrive = move || {
             let is_sent = shared.has_sender(&packet);

@@ -1,6 +1,5 @@
 //! Holds single messages back, and releases them on command.
 
-use std::borrow::Cow;
 use std::collections::BTreeMap;
 use std::sync::atomic::Ordering::Relaxed;
 use std::sync::{Arc, Weak};
@@ -24,7 +23,7 @@ pub(crate) struct HoldFilter {
 
 impl HoldFilter {
     pub(crate) fn list(&self) -> Vec<Message<'static>> {
-        self.held.lock().values().map(|call| Message(Cow::Owned(call.packet.clone()))).collect()
+        self.held.lock().values().map(|call| call.packet.to_message()).collect()
     }
 }
 

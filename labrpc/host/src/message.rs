@@ -1,6 +1,6 @@
 //! A message in the network. Tests read its content by field name.
 
-use std::borrow::Cow;
+use std::ops::Deref;
 use std::sync::Arc;
 
 use labgob::Value;
@@ -22,7 +22,8 @@ pub enum Direction {
     Reply,
 }
 
-/// A call with its sender, receiver and request. It also has the reply, when there is one.
+/// A call with its sender, receiver and request. It also has the reply, when there is one. It travels
+/// in a box, because each stage moves it.
 #[derive(Clone)]
 pub(crate) struct Packet {
     pub(crate) id: CallId,
@@ -42,7 +43,30 @@ pub(crate) struct Packet {
 
 impl Packet {
     pub(crate) fn message(&self) -> Message<'_> {
-        Message(Cow::Borrowed(self))
+        Message(PacketRef::Borrowed(self))
+    }
+
+    /// A copy that outlives the call.
+    pub(crate) fn to_message(&self) -> Message<'static> {
+        Message(PacketRef::Owned(Box::new(self.clone())))
+    }
+}
+
+/// Like a `Cow`, but only as large as two pointers.
+#[derive(Clone)]
+enum PacketRef<'a> {
+    Borrowed(&'a Packet),
+    Owned(Box<Packet>),
+}
+
+impl Deref for PacketRef<'_> {
+    type Target = Packet;
+
+    fn deref(&self) -> &Packet {
+        match self {
+            Self::Borrowed(packet) => packet,
+            Self::Owned(packet) => packet,
+        }
     }
 }
 
@@ -50,7 +74,7 @@ impl Packet {
 ///
 /// You can read its content by field names, without the program's types.
 #[derive(Clone)]
-pub struct Message<'a>(pub(crate) Cow<'a, Packet>);
+pub struct Message<'a>(PacketRef<'a>);
 
 impl Message<'_> {
     /// The call that the message belongs to. [`Hold::release`](crate::Hold::release) needs it.
