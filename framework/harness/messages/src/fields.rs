@@ -137,7 +137,8 @@ pub struct Fields<'a> {
     pub(crate) extras: SmallVec<(&'a [u8], Value<'a>), 2>,
     /// The names of the nested structs and variants.
     pub(crate) wrappers: SmallVec<&'a [u8], 2>,
-    numbering: Numbering,
+    /// Code that sees every message sets this in place, because [`Fields::numbered`] copies all fields.
+    pub(crate) numbering: Numbering,
 }
 
 impl<'a> Fields<'a> {

@@ -1,11 +1,11 @@
 //! The parties of a run: servers in groups, clients, and the test itself.
 
-use std::collections::{BTreeMap, HashMap};
+use std::collections::BTreeMap;
 use std::fmt;
-use std::sync::Arc;
 
 use labapi::GroupId;
-use parking_lot::{Mutex, RwLock};
+use parking_lot::{MappedMutexGuard, Mutex, MutexGuard, RwLock};
+use rustc_hash::FxHashMap;
 
 use crate::PreVotes;
 use crate::fields::Numbering;
@@ -89,8 +89,8 @@ impl Party {
 /// Maps each name in the network to its party. A machine has the same name as its party.
 #[derive(Default)]
 pub struct Parties {
-    names: RwLock<HashMap<String, Party>>,
-    pre_votes: Mutex<BTreeMap<GroupIndex, Arc<PreVotes>>>,
+    names: RwLock<FxHashMap<String, Party>>,
+    pre_votes: Mutex<BTreeMap<GroupIndex, PreVotes>>,
     pub(crate) detector: Detector,
 }
 
@@ -111,9 +111,9 @@ impl Parties {
         self.detector.numbering()
     }
 
-    /// The pre-vote detector of this group, with all that it has learned so far.
-    pub fn pre_votes(&self, group: GroupIndex) -> Arc<PreVotes> {
-        self.pre_votes.lock().entry(group).or_default().clone()
+    /// Locks the pre-vote detector of this group, with all that it has learned so far.
+    pub fn pre_votes(&self, group: GroupIndex) -> MappedMutexGuard<'_, PreVotes> {
+        MutexGuard::map(self.pre_votes.lock(), |groups| groups.entry(group).or_default())
     }
 }
 

@@ -5,7 +5,6 @@
 //! additional field differs between the two requests.
 
 use labgob::Value;
-use parking_lot::Mutex;
 
 use crate::fields::Fields;
 use crate::figure2::Request;
@@ -16,10 +15,7 @@ type Extra = (Vec<u8>, Vec<u8>);
 
 /// Recognises the pre-votes of one group.
 #[derive(Default)]
-pub struct PreVotes(Mutex<Knowledge>);
-
-#[derive(Default)]
-struct Knowledge {
+pub struct PreVotes {
     /// The vote requests with additional fields before the first leader.
     early: Vec<EarlyRequest>,
     /// The values that make a request a pre-vote. `None` before the first leader.
@@ -36,23 +32,22 @@ struct EarlyRequest {
 impl PreVotes {
     /// Reads a request that server `from` sends to server `to`, and learns from it.
     pub(crate) fn read_sent<'a>(
-        &self,
+        &mut self,
         from: usize,
         to: usize,
         method: &'a str,
         fields: &Fields<'a>,
     ) -> Request<'a> {
         let request = self.read(method, fields);
-        let mut known = self.0.lock();
         match request {
             Request::PreVote { may_be_vote: Some((term, _)) } => {
-                known.early.push(EarlyRequest { link: (from, to), term, extras: extras(fields) });
+                self.early.push(EarlyRequest { link: (from, to), term, extras: extras(fields) });
             }
-            Request::PreVote { may_be_vote: None } => known.is_used = true,
-            Request::Append(_) if known.marks.is_none() => {
-                let marks = marks(&std::mem::take(&mut known.early));
-                known.is_used |= !marks.is_empty();
-                known.marks = Some(marks);
+            Request::PreVote { may_be_vote: None } => self.is_used = true,
+            Request::Append(_) if self.marks.is_none() => {
+                let marks = marks(&std::mem::take(&mut self.early));
+                self.is_used |= !marks.is_empty();
+                self.marks = Some(marks);
             }
             _ => {}
         }
@@ -66,7 +61,7 @@ impl PreVotes {
 
     /// Whether the submission has sent a pre-vote.
     pub fn are_used(&self) -> bool {
-        self.0.lock().is_used
+        self.is_used
     }
 
     fn refine<'a>(&self, request: Request<'a>, fields: &Fields<'_>) -> Request<'a> {
@@ -74,10 +69,9 @@ impl PreVotes {
         if !fields.has_extras() || fields.extras.iter().any(|(name, _)| is_pre_vote_name(name)) {
             return request;
         }
-        let known = self.0.lock();
-        match &known.marks {
+        match &self.marks {
             // This submission names its pre-votes, so the additional fields mean something else.
-            None if known.is_used => request,
+            None if self.is_used => request,
             None => Request::PreVote { may_be_vote: Some((term, last)) },
             Some(marks) if extras(fields).iter().any(|extra| marks.contains(extra)) => {
                 Request::PreVote { may_be_vote: None }

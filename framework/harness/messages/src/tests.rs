@@ -139,7 +139,7 @@ fn after_first_election(requests: &[Vec<u8>]) -> PreVotes {
         prev_log_term: u64,
         leader_commit: u64,
     }
-    let pre_votes = PreVotes::default();
+    let mut pre_votes = PreVotes::default();
     for request in requests {
         pre_votes.read_sent(0, 1, "request_vote", &Fields::parse(request));
     }
@@ -190,7 +190,7 @@ fn an_additional_method_reaches_the_log_only_with_a_term_and_bytes() {
 
 #[test]
 fn after_a_named_pre_vote_the_first_election_is_no_guess() {
-    let known = PreVotes::default();
+    let mut known = PreVotes::default();
     let request = marked(1, 7);
     assert!(matches!(
         known.read("request_vote", &Fields::parse(&request)),

@@ -48,13 +48,13 @@ impl<'a> Transit<'a> {
         let Event { stage, message, .. } = self.event;
         let method = message.method().method;
         let bytes = message.request_value().bytes();
-        let pre_votes = self.directory.pre_votes(to.group);
         let sender = if *stage == Stage::RequestSent { peer } else { None };
-        let fields = Fields::parse(bytes);
+        let mut fields = Fields::parse(bytes);
         if sender.is_some() {
             self.directory.detector.learn(&fields);
         }
-        let fields = fields.numbered(self.directory.numbering());
+        fields.numbering = self.directory.numbering();
+        let mut pre_votes = self.directory.pre_votes(to.group);
         Some(match sender {
             Some(sender) => pre_votes.read_sent(sender, to.number, method, &fields),
             None => pre_votes.read(method, &fields),
@@ -68,8 +68,10 @@ impl<'a> Transit<'a> {
 
     /// The message as a reply of Raft.
     pub fn reply(&self) -> Reply {
-        let fields =
-            || Fields::parse(self.event.message.bytes()).numbered(self.directory.numbering());
-        *self.reply.get_or_init(|| Reply::of(&fields()))
+        *self.reply.get_or_init(|| {
+            let mut fields = Fields::parse(self.event.message.bytes());
+            fields.numbering = self.directory.numbering();
+            Reply::of(&fields)
+        })
     }
 }

@@ -40,8 +40,8 @@ impl Samples {
         all.iter().for_each(|request| zeros.learn(&request.bytes));
         // Classify the requests again: only once there is a leader is it clear which earlier
         // requests were pre-votes.
-        let pre_votes = cluster.directory.pre_votes(cluster.id());
         let kind = |it: &RecordedMessage| {
+            let pre_votes = cluster.directory.pre_votes(cluster.id());
             Kind::from_request(&pre_votes.read(it.method.method, &it.fields()))
         };
         let best = |wanted: Kind| {
