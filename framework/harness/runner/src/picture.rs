@@ -47,7 +47,7 @@ impl Runner<'_> {
         if !self.test.is_random() && self.config.clock == Clock::Real {
             // A run under the real clock cannot be repeated, so the first trial must be recorded.
             let recorder = Recorder::new(Purpose::Picture);
-            let (run, drawn) = self.record_trial(Trial::new(self.config.seed), recorder);
+            let (run, drawn) = self.record_trial(Trial::new(self.config.seed), recorder).draw();
             if run.breach() != Some(Breach::NOT_REACHED) {
                 let picture = with_failure(drawn, &run);
                 return (run, picture);

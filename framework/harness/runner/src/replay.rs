@@ -8,7 +8,7 @@ use lab_cluster::Trial;
 use lab_drawing::draw;
 use lab_picture::Picture;
 use lab_trace::{Purpose, Recorder, Selection, StateHistory, Trace};
-use labrt_host::Clock;
+use labrt_host::{Clock, RunError};
 
 use crate::test_run::TestRun;
 use crate::trial::Runner;
@@ -29,6 +29,21 @@ struct EndOnDrop<'a>(&'a Recorder);
 impl Drop for EndOnDrop<'_> {
     fn drop(&mut self) {
         self.0.end();
+    }
+}
+
+/// A trial that has run with a recorder. Its trail and its picture come from the same trace.
+pub(crate) struct Recorded {
+    run: TestRun,
+    trace: Trace,
+    error: Option<RunError>,
+}
+
+impl Recorded {
+    /// Drawing takes a third as long as recording, so only the last replay of a search is drawn.
+    pub(crate) fn draw(self) -> (TestRun, Picture) {
+        let picture = draw(&self.trace, self.error.as_ref(), self.run.failure());
+        (self.run, picture)
     }
 }
 
@@ -73,7 +88,8 @@ impl Runner<'_> {
     /// Repeats the trial that decided the verdict of `run`. It also records the servers' state.
     pub(crate) fn replay(&self, run: &TestRun, purpose: Purpose) -> (TestRun, Picture) {
         let without_state = |gap: Option<&str>| {
-            let (mut again, picture) = self.record_trial(run.trial.clone(), Recorder::new(purpose));
+            let (mut again, picture) =
+                self.record_trial(run.trial.clone(), Recorder::new(purpose)).draw();
             if let (Some(failure), Some(gap)) = (again.failure_mut(), gap) {
                 failure.state_gaps.push(format!("not shown: {gap}"));
             }
@@ -90,39 +106,62 @@ impl Runner<'_> {
         if run.steps > STEPS_WITH_STATE_MAX {
             return without_state(Some("the run has too many steps"));
         }
-        self.replay_with_state(run, purpose).unwrap_or_else(|| {
-            without_state(Some("to format it changes the run; does its `Debug` have an effect?"))
-        })
+        match self.replay_with_state(run, purpose) {
+            Some(recorded) => recorded.draw(),
+            None => without_state(Some(
+                "to format it changes the run; does its `Debug` have an effect?",
+            )),
+        }
     }
 
     /// Repeats the trial, and records the servers' state. Returns `None` if that changes the
     /// trial's steps.
-    fn replay_with_state(&self, run: &TestRun, purpose: Purpose) -> Option<(TestRun, Picture)> {
-        let record = |selection| {
-            let recorder = Recorder::new(purpose).with_state(selection);
-            Some(self.record_trial(run.trial.clone(), recorder))
-                .filter(|(again, _)| again.trial_hash == run.trial_hash)
-        };
-        let planned = |plan: Selection| {
-            let (again, picture) = record(plan.clone())?;
-            let next = again.state_to_record.clone().filter(|_| again.is_searching);
-            Some(((TestRun { state_to_record: Some(plan), ..again }, picture), next))
-        };
+    fn replay_with_state(&self, run: &TestRun, purpose: Purpose) -> Option<Recorded> {
         // An earlier replay for the trail may already have selected the state to record.
-        if let Some((recorded, _)) = run.state_to_record.clone().and_then(planned) {
+        if let Some(plan) = &run.state_to_record
+            && let Some((recorded, _)) = self.record_state(run, purpose, Some(plan))
+        {
             return Some(recorded);
         }
-        let mut best = record(Selection::Beginning)?;
-        let mut plan = best.0.state_to_record.clone();
+        let mut plan = None;
+        let (mut recorded, mut next_plan) = self.record_state(run, purpose, None)?;
         for _ in 0..SEARCHES_MAX {
-            let Some(narrower) = plan.and_then(planned) else { break };
-            (best, plan) = narrower;
+            let Some(narrower) = next_plan else { break };
+            drop(recorded); // The trace of a long run needs over 100 MB.
+            let Some(again) = self.record_state(run, purpose, Some(&narrower)) else {
+                return Some(self.record_state(run, purpose, plan.as_ref())?.0);
+            };
+            (recorded, next_plan) = again;
+            plan = Some(narrower);
         }
-        Some(best)
+        Some(recorded)
     }
 
-    /// Runs one trial with a recorder. Its trail and its picture come from the same trace.
-    pub(crate) fn record_trial(&self, trial: Trial, recorder: Recorder) -> (TestRun, Picture) {
+    /// Repeats the trial once, and records the state that `plan` selects, or else that from the
+    /// beginning. Also returns a better plan, if there is one.
+    fn record_state(
+        &self,
+        run: &TestRun,
+        purpose: Purpose,
+        plan: Option<&Selection>,
+    ) -> Option<(Recorded, Option<Selection>)> {
+        let recorder = Recorder::new(purpose).with_state(plan.cloned().unwrap_or_default());
+        let mut recorded = self.record_trial(run.trial.clone(), recorder);
+        let again = &mut recorded.run;
+        if again.trial_hash != run.trial_hash {
+            return None;
+        }
+        let better = match plan {
+            Some(plan) => {
+                again.state_to_record.replace(plan.clone()).filter(|_| again.is_searching)
+            }
+            None => again.state_to_record.clone(),
+        };
+        Some((recorded, better))
+    }
+
+    /// Runs one trial with a recorder.
+    pub(crate) fn record_trial(&self, trial: Trial, recorder: Recorder) -> Recorded {
         let _end = EndOnDrop(&recorder);
         let passing = trial.without_needed_dimension();
         let execution = self.execute(trial, Some(Arc::new(recorder.clone())));
@@ -137,8 +176,7 @@ impl Runner<'_> {
             // The picture of a pass opens at its end.
             run.state_to_record = trace.states.as_ref().and_then(StateHistory::plan_for_end);
         }
-        let picture = draw(&trace, error.as_ref(), run.failure());
-        (run, picture)
+        Recorded { run, trace, error }
     }
 
     /// Runs one trial only for its trace.
