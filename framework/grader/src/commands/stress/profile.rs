@@ -11,8 +11,12 @@ use crate::lab::points::part_of;
 // All times are CPU times of the reference on one machine. Only their ratios matter.
 const FIRST_BUILD: Duration = Duration::from_secs(200);
 const BUILD_AFTER_EDIT: Duration = Duration::from_secs(20);
+/// How long a user waits for a failure, if no flag sets a limit.
+const OPEN_SEARCH: Duration = Duration::from_secs(120);
+/// A search with a limit is expected to use one part in this many of it, because a failure ends it.
+const SEARCH_PARTS: u32 = 10;
 
-/// The runs of a stress run under the virtual clock, if no failure ends it.
+/// The runs of a stress run under the virtual clock.
 pub(super) struct Workload<'a> {
     pub(super) tests: &'a [String],
     /// The seeds of each test, in all shards together.
@@ -27,19 +31,25 @@ impl Workload<'_> {
     pub(super) fn profile(&self, is_built: bool) -> CargoProfile {
         let build = if is_built { BUILD_AFTER_EDIT } else { FIRST_BUILD };
         // The optimised battery needs half the time.
-        let saved = self.unoptimised_time() / 2;
-        if build < saved && (is_built || !self.awaits_failure) {
-            CargoProfile::Stress
-        } else {
-            CargoProfile::Dev
+        let saved = self.expected_time() / 2;
+        if build < saved { CargoProfile::Stress } else { CargoProfile::Dev }
+    }
+
+    /// The expected time without optimisation.
+    fn expected_time(&self) -> Duration {
+        match self.time_max() {
+            Some(limit) if self.awaits_failure => limit.min(OPEN_SEARCH).max(limit / SEARCH_PARTS),
+            Some(limit) => limit,
+            None => OPEN_SEARCH,
         }
     }
 
-    fn unoptimised_time(&self) -> Duration {
+    /// The time until the seeds or the duration end the command.
+    fn time_max(&self) -> Option<Duration> {
         let seed_ms: u64 = self.tests.iter().map(|test| run_ms(test)).sum();
         let runs =
             self.seed_count.map(|count| Duration::from_millis(count.saturating_mul(seed_ms)));
-        runs.into_iter().chain(self.duration).min().unwrap_or(Duration::MAX)
+        runs.into_iter().chain(self.duration).min()
     }
 }
 
@@ -88,7 +98,18 @@ mod tests {
     }
 
     #[test]
-    fn the_search_for_a_failure_does_not_wait_for_a_first_build() {
-        assert_eq!(profiles("3A::a", |it| it.awaits_failure = true), [Dev, Stress]);
+    fn only_a_long_search_for_a_failure_waits_for_a_first_build() {
+        let search = |seed_count, hours: Option<u64>| {
+            profiles("3A::a", |it| {
+                it.awaits_failure = true;
+                it.seed_count = seed_count;
+                it.duration = hours.map(Duration::from_hours);
+            })
+        };
+        assert_eq!(search(Some(10), None), [Dev, Dev]);
+        assert_eq!(search(Some(1000), None), [Dev, Stress]);
+        assert_eq!(search(None, None), [Dev, Stress]);
+        assert_eq!(search(Some(100_000), None), [Stress, Stress]);
+        assert_eq!(search(None, Some(8)), [Stress, Stress]);
     }
 }
