@@ -127,6 +127,15 @@ fn failed_runs_are_kept_with_seed_and_text() {
 }
 
 #[test]
+fn by_default_one_failure_of_each_kind_is_explained() {
+    let fixture = Fixture::new(&["fails_on_odd_seeds"]);
+    let output = stress(&fixture, &["--runs", "20", "--out", "all"]);
+    assert_eq!(output.total(), "total 20 runs: 10 passed, 10 failed");
+    let kept = std::fs::read_dir(fixture.path("all/failures")).expect("a folder").count();
+    assert_eq!(kept, 1, "the ten failures are of one kind");
+}
+
+#[test]
 fn no_run_finds_what_an_earlier_one_has_left() {
     let fixture = Fixture::new(&["remembers_earlier_runs", "makes_a_file"]);
     for clock in ["virtual", "real"] {

@@ -84,8 +84,8 @@ pub(crate) struct StressArgs {
     #[arg(long, value_enum, value_name = "PROFILE", conflicts_with = "battery")]
     pub(crate) profile: Option<CargoProfile>,
 
-    /// How many failing runs of one kind keep their text
-    #[arg(long, value_name = "N", default_value_t = 5)]
+    /// How many failing runs of one kind are explained, with their trail and output
+    #[arg(long, value_name = "N", default_value_t = 1)]
     pub(crate) keep: u64,
 
     /// List each coverage point that the randomized tests have reached, the rarest first, with its cost
