@@ -34,6 +34,9 @@ pub(crate) const LANE_BYTES_MAX: usize = 1 << 20;
 pub(crate) const SMALL_REQUEST_BYTES: usize = 4 << 10;
 /// A request waits for room in its lane until this long after another request last entered or left.
 pub(crate) const LANE_TIMEOUT: Duration = Duration::from_millis(250);
+/// A larger request does not wait for room. It is a further copy of a snapshot, which would stay in memory
+/// twice while it waits: as a value and as bytes.
+pub(crate) const WAITING_REQUEST_BYTES_MAX: usize = 4 << 20;
 /// The timeout for connecting to a peer, and then again for the reply to the greeting.
 pub(crate) const CONNECT_TIMEOUT: Duration = Duration::from_secs(1);
 /// A call fails if its peer is silent for this long. A clerk can then try two dead servers of five

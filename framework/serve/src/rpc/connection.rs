@@ -77,7 +77,8 @@ impl Sender<'_> {
 impl Write for Sender<'_> {
     fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
         self.wait_for_receipts(WINDOW_PIECES - 1)?;
-        let written = self.stream.get_ref().write(&bytes[..bytes.len().min(PIECE_BYTES)])?;
+        let rest_of_piece = PIECE_BYTES - self.bytes % PIECE_BYTES;
+        let written = self.stream.get_ref().write(&bytes[..bytes.len().min(rest_of_piece)])?;
         self.bytes += written;
         Ok(written)
     }

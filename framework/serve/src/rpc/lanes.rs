@@ -11,7 +11,7 @@ use std::time::Instant;
 use labrpc::MethodName;
 use parking_lot::{Condvar, Mutex};
 
-use crate::limits::{LANE_BYTES_MAX, LANE_TIMEOUT, SMALL_REQUEST_BYTES};
+use crate::limits::{LANE_BYTES_MAX, LANE_TIMEOUT, SMALL_REQUEST_BYTES, WAITING_REQUEST_BYTES_MAX};
 
 #[derive(Debug, Default)]
 pub(super) struct Lanes {
@@ -51,6 +51,9 @@ impl Lanes {
                 *lane = Lane { bytes: lane.bytes + bytes, moved_at: Instant::now() };
                 return Some(Room { lanes: self, method, bytes });
             }
+            if WAITING_REQUEST_BYTES_MAX < bytes {
+                return None;
+            }
             let deadline = *deadline.get_or_insert(lane.moved_at + LANE_TIMEOUT);
             if self.freed.wait_until(&mut lanes, deadline).timed_out() {
                 return None;
@@ -88,5 +91,25 @@ mod tests {
         assert!(halves.iter().all(Option::is_some), "another method");
         drop(first);
         assert!(lanes.enter(SNAPSHOT, 12 * LANE_BYTES_MAX).is_some(), "the lane is free again");
+    }
+
+    #[test]
+    fn a_very_large_request_does_not_wait_for_room() {
+        let gets_room = |bytes| {
+            let lanes = Lanes::default();
+            let first = lanes.enter(SNAPSHOT, bytes);
+            // No timeout ends the wait, however slow this machine is.
+            lanes.lanes.lock().values_mut().for_each(|lane| lane.moved_at += 1000 * LANE_TIMEOUT);
+            std::thread::scope(|scope| {
+                let second = scope.spawn(|| lanes.enter(SNAPSHOT, bytes).is_some());
+                while !second.is_finished() && lanes.freed.notify_all() == 0 {
+                    std::thread::yield_now();
+                }
+                drop(first);
+                second.join().expect("no panic")
+            })
+        };
+        assert!(gets_room(WAITING_REQUEST_BYTES_MAX), "it waits until the first has left");
+        assert!(!gets_room(WAITING_REQUEST_BYTES_MAX + 1));
     }
 }
