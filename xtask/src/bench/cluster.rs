@@ -80,7 +80,11 @@ impl<'a> Cluster<'a> {
     }
 
     fn kill(&mut self) {
-        for mut server in self.servers.drain(..) {
+        self.kill_last(self.servers.len());
+    }
+
+    pub(super) fn kill_last(&mut self, count: usize) {
+        for mut server in self.servers.split_off(self.servers.len() - count) {
             // The server may have exited already.
             let _ = server.kill();
             let _ = server.wait();

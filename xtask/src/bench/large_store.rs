@@ -31,14 +31,16 @@ pub(super) fn measure(bench: &mut Bench<'_>) -> Result<()> {
 }
 
 /// Fills a new cluster. The peak memory also covers a restart with that data, and small writes after it.
+/// In the last case, one follower is down meanwhile, and then needs the whole snapshot.
 pub(super) fn memory(bench: &mut Bench<'_>) -> Result<()> {
     let sh = bench.sh;
     Toolset::Bench.require_only(sh, &[CURL, WRK])?;
-    for (mib, memory) in [(1, Target::NO_WORSE.memory), (20, 0.4)] {
+    for (mib, down_count, memory) in [(1, 0, Target::NO_WORSE.memory), (20, 0, 0.4), (20, 1, 0.4)] {
         let costs = alternate_costs(&bench.trees()?, 3, |tree| {
             let program = cargo::executable(cmd!(tree, "cargo build --quiet -p lab-serve {JSON}"))?;
             let service = Service::Lab(program);
             let mut cluster = Cluster::start(sh, &service)?;
+            cluster.kill_last(down_count);
             cluster.grow(0, mib)?;
             let mut cost = cluster.cost()?;
             cluster.restart()?;
@@ -46,7 +48,7 @@ pub(super) fn memory(bench: &mut Bench<'_>) -> Result<()> {
             cost.peak_bytes = cost.peak_bytes.max(cluster.cost()?.peak_bytes);
             Ok(cost)
         })?;
-        let what = format!("fill three real servers with {mib} MiB");
+        let what = format!("fill three real servers with {mib} MiB ({down_count} down meanwhile)");
         bench.report_cost(&what, costs, Target { memory, ..Target::NO_WORSE });
     }
     Ok(())
