@@ -1,14 +1,10 @@
 //! Benchmarks the manual's commands that have no benchmark of their own, each with a small and a large
 //! input. All run in a checkout, on the reference, and without the time for a first build.
 
-use std::io::{BufRead, BufReader};
-use std::process::{Command, Stdio};
-use std::time::Instant;
+use anyhow::Result;
+use xshell::Shell;
 
-use anyhow::{Context, Result};
-use xshell::{Shell, cmd};
-
-use super::driver::{Bench, Pair, Target, alternate_costs, cost, median};
+use super::driver::{Bench, Pair, Target, alternate_costs, cost};
 use crate::checks::go::{SOLUTION, with_go};
 use crate::setup::NEWEST_GO;
 use crate::shell::{self, root};
@@ -77,30 +73,31 @@ pub(super) fn merge(bench: &mut Bench<'_>) -> Result<()> {
     Ok(())
 }
 
-/// `watch` never ends, so this measures the wall time until all tests have passed once. The baseline has
-/// no such command.
+/// `watch` never ends, so this stops it when all tests have passed once. The baseline has no such
+/// command, so its student runs `cargo test`.
 pub(super) fn watch(bench: &mut Bench<'_>) -> Result<()> {
-    cost(bench.sh, BUILD)?;
+    let trees = bench.trees()?;
     for part in ["2A", "3A"] {
-        let samples = (0..3).map(|_| seconds_until_passed(bench.sh, part));
-        let seconds = median(samples.collect::<Result<_>>()?);
-        let what = format!("`./grade.sh watch {part}`, until its tests have passed");
-        bench.figures.fact(what, format!("{seconds:.1} s"));
+        let watch = format!(
+            "mkfifo $OUT/lines; ./grade.sh watch {part} >$OUT/lines & exec <$OUT/lines; \
+             grep -q '^passes '; kill -INT $!; wait $! || [ $? = 130 ]"
+        );
+        let test = format!("cargo test --test battery {part}");
+        let costs = alternate_costs(&trees, 3, |tree| {
+            let _out =
+                tree.push_env("OUT", shell::empty_folder(tree, bench.folder.join("commands"))?);
+            if tree.current_dir() == trees[0].current_dir() {
+                cost(tree, "cargo test --no-run --test battery")?;
+                cost(tree, &test)
+            } else {
+                cost(tree, BUILD)?;
+                cost(tree, &watch)
+            }
+        })?;
+        let what = format!("`./grade.sh watch {part}` until its tests have passed");
+        bench.report_cost(&what, costs, Target::NO_WORSE);
     }
     Ok(())
-}
-
-fn seconds_until_passed(tree: &Shell, part: &str) -> Result<f64> {
-    let began = Instant::now();
-    let mut watch = Command::from(cmd!(tree, "./grade.sh watch {part}"));
-    let mut watch = watch.stdout(Stdio::piped()).stderr(Stdio::null()).spawn()?;
-    let mut lines = BufReader::new(watch.stdout.take().context("it is piped")?).lines();
-    let passed = lines.find(|line| line.as_ref().is_ok_and(|it| it.starts_with("passes ")));
-    let seconds = began.elapsed().as_secs_f64();
-    let id = watch.id().to_string();
-    cmd!(tree, "kill -INT {id}").quiet().run()?;
-    watch.wait()?;
-    passed.map(|_| seconds).context("`watch` has ended before its tests passed")
 }
 
 pub(super) fn go(bench: &mut Bench<'_>) -> Result<()> {

@@ -62,10 +62,7 @@ pub(super) fn next_test(bench: &mut Bench<'_>) -> Result<()> {
 /// Measures three failing runs: a short one of Raft, and a short and a long one of the service.
 pub(super) fn failure(bench: &mut Bench<'_>) -> Result<()> {
     compare(bench, "three failing runs, with trails and pictures", 5, |lab| {
-        restore_solution(lab)?;
-        let term_check = "term_at(majority_index) != self.current_term";
-        edit(lab, "raft/src/commit.rs", term_check, "term_at(majority_index) == 0")?;
-        edit(lab, "kvraft/src/store.rs", "push_str(&value)", "push_str(&value.repeat(2))")?;
+        plant_two_bugs(lab)?;
         cost(lab, "cargo test --no-run")?;
         cost(
             lab,
@@ -73,6 +70,24 @@ pub(super) fn failure(bench: &mut Bench<'_>) -> Result<()> {
              3A::persist_partition_unreliable_linearizable | grep '0 passed; 3 failed'",
         )
     })
+}
+
+pub(super) fn failing_stress(bench: &mut Bench<'_>) -> Result<()> {
+    let command = "./grade.sh stress 2X::figure8_steps 3A::unreliable --runs 50";
+    compare(bench, &format!("`{command}` with two bugs"), 1, |lab| {
+        plant_two_bugs(lab)?;
+        lab.remove_path("../results")?;
+        cost(lab, "./grade.sh replay 2A::initial_election --seed 1")?; // builds both programs
+        cost(lab, &format!("{command} --out ../results || [ $? = 1 ]"))
+    })
+}
+
+/// Plants the bug of Figure 8 in Raft, and lets the service append each value twice.
+fn plant_two_bugs(lab: &Shell) -> Result<()> {
+    restore_solution(lab)?;
+    let term_check = "term_at(majority_index) != self.current_term";
+    edit(lab, "raft/src/commit.rs", term_check, "term_at(majority_index) == 0")?;
+    edit(lab, "kvraft/src/store.rs", "push_str(&value)", "push_str(&value.repeat(2))")
 }
 
 fn grade(lab: &Shell, arguments: &str) -> Result<Cost> {
