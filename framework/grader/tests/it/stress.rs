@@ -132,7 +132,7 @@ fn by_default_one_failure_of_each_kind_is_explained() {
     let output = stress(&fixture, &["--runs", "20", "--out", "all"]);
     assert_eq!(output.total(), "total 20 runs: 10 passed, 10 failed");
     let kept = std::fs::read_dir(fixture.path("all/failures")).expect("a folder").count();
-    assert_eq!(kept, 1, "the ten failures are of one kind");
+    assert_eq!(kept, 1, "all ten failures have the same kind");
 }
 
 #[test]
