@@ -128,10 +128,10 @@ if [ ! -e "$root/target/.grader-built" ]; then
     quiet=
 fi
 
-if ! build grader && ! build_for_this_machine grader "the grader"; then
+if ! build raftlab && ! build_for_this_machine raftlab "the grader"; then
     cat >&2 <<'END'
 error[grader]: the grader itself does not build; see cargo's messages above
-run     cargo build -p grader
+run     cargo build -p raftlab
 means   no test was run, and this says nothing about the code under test; exit code 120
 END
     exit 120

@@ -47,4 +47,4 @@ jobs:
       - if: runner.os == 'Linux'
         run: |
           sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0
-          cargo test -p grader --test it
+          cargo test -p raftlab --test it

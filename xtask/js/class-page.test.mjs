@@ -1,5 +1,5 @@
 // Follows the links from the class page to a report and to its picture, on the screen of a phone.
-// `cargo test -p grader --test browser` writes the pages and runs this.
+// `cargo test -p raftlab --test browser` writes the pages and runs this.
 
 import assert from "node:assert/strict";
 import { readFile } from "node:fs/promises";

@@ -1,5 +1,5 @@
 // Checks the class page of a whole semester (a "term"), on the screen of a laptop.
-// `cargo test -p grader --test browser` writes the page and runs this.
+// `cargo test -p raftlab --test browser` writes the page and runs this.
 
 import assert from "node:assert/strict";
 import { test } from "node:test";

@@ -1,9 +1,9 @@
 //! Grades the hostile and broken submissions of `selftest/hostile/`, together with correct ones.
 //!
 //! ```text
-//! cargo run -p grader --example corpus                     all, under both clocks
-//! cargo run -p grader --example corpus -- aborts is_empty  these, and an innocent one
-//! cargo run -p grader --example corpus -- --quick          one of each kind: for CI
+//! cargo run -p raftlab --example corpus                     all, under both clocks
+//! cargo run -p raftlab --example corpus -- aborts is_empty  these, and an innocent one
+//! cargo run -p raftlab --example corpus -- --quick          one of each kind: for CI
 //! ```
 //!
 //! Each file there describes a change of the reference, and the result that it must get: the

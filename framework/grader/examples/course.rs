@@ -2,7 +2,7 @@
 //! `selftest/independent`, and mutants. The tools of `tests/archives.toml` pack them, each in another way.
 //!
 //! ```text
-//! cargo run -p grader --example course -- submissions 50
+//! cargo run -p raftlab --example course -- submissions 50
 //! ```
 //!
 //! `cargo xtask release grader::course` grades them.

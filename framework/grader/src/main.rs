@@ -2,7 +2,7 @@
 
 #[cfg(unix)]
 fn main() -> std::process::ExitCode {
-    grader::main()
+    raftlab::main()
 }
 
 #[cfg(not(unix))]

@@ -25,7 +25,7 @@ fn name(line: &str) -> Vec<&str> {
 fn all_programs_share_the_build_of_cargo_test() {
     let test_packages = packages(&[]);
     let shared: BTreeSet<_> = test_packages.iter().map(|line| name(line)).collect();
-    let programs = ["grader", "lab-serve", "xtask"].map(|name| ["-p", name, "-eno-dev"]);
+    let programs = ["raftlab", "lab-serve", "xtask"].map(|name| ["-p", name, "-eno-dev"]);
     let tested = STUDENT_CRATES.into_iter().chain(["lab-tests"]);
     for args in tested.map(|name| ["-p", name, "-enormal,build,dev"]).chain(programs) {
         let mut others = packages(&args);

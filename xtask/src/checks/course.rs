@@ -27,7 +27,7 @@ shift
 pub(crate) fn write_class(sh: &Shell, folder: &Path, count: usize) -> Result<PathBuf> {
     let class = folder.join("submissions");
     let count = count.to_string();
-    cmd!(sh, "cargo run --quiet -p grader --example course -- {class} {count}").run()?;
+    cmd!(sh, "cargo run --quiet -p raftlab --example course -- {class} {count}").run()?;
     Ok(class)
 }
 

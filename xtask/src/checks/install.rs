@@ -87,7 +87,8 @@ fn uses_installed_grader(lab: &Shell, folder: &Path) -> Result<()> {
 pub(crate) fn program(sh: &Shell) -> Result<()> {
     let outside = Outside::new(sh)?;
     let Outside { sh, url, .. } = &outside;
-    cmd!(sh, "cargo install --quiet --debug --locked --git {url} grader --root installed").run()?;
+    cmd!(sh, "cargo install --quiet --debug --locked --git {url} raftlab --root installed")
+        .run()?;
     outside.try_program("installed/bin/raftlab")
 }
 

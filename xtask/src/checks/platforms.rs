@@ -94,7 +94,7 @@ pub(crate) fn macos(sh: &Shell) -> Result<()> {
     cross.cargo("check --workspace --all-targets --keep-going --target").arg(APPLE).run()?;
     link_for_macos(sh, &cross)?;
     // These tests are built as usual, and compile their examples for macOS.
-    let tests = cmd!(sh, "cargo test -p grader --lib -- build::bans build::shared");
+    let tests = cmd!(sh, "cargo test -p raftlab --lib -- build::bans build::shared");
     Ok(tests.env("LAB_TEST_TARGET", APPLE).run()?)
 }
 

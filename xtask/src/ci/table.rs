@@ -51,16 +51,16 @@ pub(super) const STEPS: &[Step] = &[
         test(sh, "-p lab-serve")
     }),
     fast("grader::end-to-end", "the grader's commands, and stored data of releases", |sh| {
-        test(sh, "-p grader --test it")
+        test(sh, "-p raftlab --test it")
     }),
     slow("grader::corpus", "some hostile submissions next to an honest one", |sh| {
-        Ok(cmd!(sh, "cargo run --quiet -p grader --example corpus -- --quick").run()?)
+        Ok(cmd!(sh, "cargo run --quiet -p raftlab --example corpus -- --quick").run()?)
     }),
     slow("grader::class", "the class for the long checks can be written", |sh| {
         course::write_class(sh, &shell::empty_folder(sh, "target/class")?, 50).map(drop)
     }),
     slow("grader::browser", "the class page and pictures, in Chromium", |sh| {
-        test(sh, "-p grader --test browser")?;
+        test(sh, "-p raftlab --test browser")?;
         pictures::samples(sh)
     }),
     fast("selftest::mutants", "the battery catches a mutant each of labs 1 to 4", mutants::sample),

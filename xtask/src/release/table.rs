@@ -46,7 +46,7 @@ pub(super) const STEPS: &[Step] = &[
     check("platforms::windows", "the same event hashes under Wine", platforms::windows),
     check("nightly", "the bans work with the nightly toolchain", nightly::check),
     check("grader::corpus", "all hostile submissions", |sh| {
-        Ok(cmd!(sh, "cargo run -p grader --example corpus").run()?)
+        Ok(cmd!(sh, "cargo run -p raftlab --example corpus").run()?)
     }),
     check("grader::course", "a class has the same scores in two shards", course::check),
     check("grader::killed", "a grading survives 20 kills", killed::check),

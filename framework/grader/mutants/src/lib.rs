@@ -11,7 +11,7 @@
 //! A change names a file, a text that occurs exactly once in it, and the new text. If a change no
 //! longer matches the reference, that is an error. So the catalogue always matches the reference.
 //!
-//! This crate does not build or run mutants (`grader` does), and it only knows the names of the
+//! This crate does not build or run mutants (`raftlab` does), and it only knows the names of the
 //! battery's tests.
 
 mod base;

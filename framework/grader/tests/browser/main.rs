@@ -1,5 +1,5 @@
 //! The pages of a grading in a real browser. It needs Chromium and `npm ci --prefix xtask/js`, so a
-//! plain `cargo test` does not run it: `cargo test -p grader --test browser` does.
+//! plain `cargo test` does not run it: `cargo test -p raftlab --test browser` does.
 #![cfg(target_os = "linux")]
 #![allow(dead_code, reason = "it needs only a part of the other tests' helpers")]
 

@@ -206,7 +206,7 @@ pub(crate) fn example(name: &str) -> PathBuf {
     let folder = Path::new(GRADER).parent().expect("the folder of the binary");
     BUILT.call_once(|| {
         let mut cargo = Command::new(env!("CARGO"));
-        cargo.args(["build", "--quiet", "-p", "grader", "--examples", "--target-dir"]);
+        cargo.args(["build", "--quiet", "-p", "raftlab", "--examples", "--target-dir"]);
         cargo.arg(folder.parent().expect("the target folder"));
         if folder.ends_with("release") {
             cargo.arg("--release");

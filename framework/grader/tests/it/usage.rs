@@ -48,7 +48,7 @@ fn grade_sh_prints_the_same_help() {
         assert!(
             output.out == text,
             "{} is not the grader's help; write it again with\n  \
-             cargo run -q -p grader -- {} > framework/grader/help/{command}.txt",
+             cargo run -q -p raftlab -- {} > framework/grader/help/{command}.txt",
             file.display(),
             message.join(" ")
         );
@@ -203,7 +203,7 @@ fn workspace(raft: &str) -> tempfile::TempDir {
         "[workspace]\nresolver = \"3\"\nmembers = [\"framework/grader\", \"raft\", \"tests\"]\n\
          [profile.stress]\ninherits = \"dev\"\n",
     );
-    write("framework/grader/Cargo.toml", &package("grader"));
+    write("framework/grader/Cargo.toml", &package("raftlab"));
     write("framework/grader/src/lib.rs", "");
     write("raft/Cargo.toml", &package("raft"));
     write("raft/src/lib.rs", raft);

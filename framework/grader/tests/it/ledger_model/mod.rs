@@ -2,7 +2,7 @@
 //! every student has one line with the model's grade and decision, and the command has printed
 //! every change.
 //!
-//! `LEDGER_SEEDS=4..100 cargo test -p grader --test it ledger_model` runs other seeds.
+//! `LEDGER_SEEDS=4..100 cargo test -p raftlab --test it ledger_model` runs other seeds.
 
 mod book;
 mod outputs;
