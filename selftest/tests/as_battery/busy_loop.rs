@@ -9,8 +9,8 @@ use labrt::channel::Sender;
 use labrt::thread;
 use libtest_mimic::Trial;
 
-use crate::command_line::{ProcessOutput, battery};
 use crate::idle::{Behaviour, submission};
+use crate::process::{ProcessOutput, battery};
 
 /// Runs the battery with the submission of this name, if this file has it.
 pub(crate) fn battery_of(submission_name: &str) -> Option<ExitCode> {

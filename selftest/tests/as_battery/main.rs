@@ -8,10 +8,12 @@
 mod broken;
 mod busy_loop;
 mod command_line;
+mod fakes;
 #[path = "../it/idle.rs"]
 mod idle;
 mod late_machine;
 mod orders;
+mod process;
 mod stuck_debug;
 mod without_net;
 
@@ -22,7 +24,7 @@ const SUBMISSION: &str = "LAB_TESTS_OF_BATTERY";
 
 fn main() -> ExitCode {
     match std::env::var(SUBMISSION) {
-        Ok(name) => command_line::battery_of(&name)
+        Ok(name) => fakes::battery_of(&name)
             .or_else(|| busy_loop::battery_of(&name))
             .or_else(|| late_machine::battery_of(&name))
             .or_else(|| stuck_debug::battery_of(&name))

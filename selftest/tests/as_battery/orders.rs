@@ -8,7 +8,7 @@ use lab_record::{Order, Record, RunSummary};
 use lab_report::Verdict;
 use libtest_mimic::Trial;
 
-use crate::command_line::{Battery, ProcessOutput, battery};
+use crate::process::{Battery, ProcessOutput, battery};
 
 pub(crate) fn trials() -> Vec<Trial> {
     macro_rules! trials {

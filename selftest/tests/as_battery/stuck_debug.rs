@@ -7,7 +7,7 @@ use std::process::ExitCode;
 use libtest_mimic::Trial;
 
 use crate::broken::{Extra, Shows, submission};
-use crate::command_line::{ProcessOutput, battery};
+use crate::process::{ProcessOutput, battery};
 
 /// Runs the battery with the submission of this name, if this file has it.
 pub(crate) fn battery_of(submission_name: &str) -> Option<ExitCode> {
