@@ -3,9 +3,9 @@
 use anyhow::Result;
 use clap::Parser;
 
-use crate::checks::{install, pictures};
+use crate::checks::pictures;
 use crate::figures::Figures;
-use crate::{bench, book, ci, python, release, setup, shell, validate};
+use crate::{bench, book, ci, dist, python, release, setup, shell, validate};
 
 const WHEN_TO_RUN: &str = "\
 What to run after a change of:
@@ -85,7 +85,7 @@ impl Task {
             Task::Reports { set, seed } => python::reports(sh, &set, seed, unpublished),
             Task::Book => book::build(sh),
             Task::Pictures(args) => args.run(sh),
-            Task::Archive => install::build_archive(sh).map(|it| println!("{}", it.display())),
+            Task::Archive => dist::archive::build(sh).map(|it| println!("{}", it.display())),
         }
     }
 }

@@ -10,6 +10,7 @@ mod cargo;
 mod checks;
 mod ci;
 mod cli;
+mod dist;
 mod figures;
 mod implementations;
 mod python;

@@ -1,14 +1,14 @@
 //! Uses the last commit from outside a checkout: installed, from an archive, and as a dependency.
 
-use std::path::{Path, PathBuf};
+use std::path::Path;
 
 use anyhow::{Result, ensure};
 use cargo_metadata::{MetadataCommand, Package};
-use lab_mutants::{Catalogue, GUIDE_FILE, guide};
 use tempfile::TempDir;
 use xshell::{Shell, cmd};
 
 use super::go;
+use crate::dist;
 use crate::setup::NEWEST_GO;
 use crate::shell::{self, ExitCodes, find, root};
 
@@ -93,29 +93,11 @@ pub(crate) fn program(sh: &Shell) -> Result<()> {
 }
 
 pub(crate) fn archive(sh: &Shell) -> Result<()> {
-    let archive = build_archive(sh)?;
+    let archive = dist::archive::build(sh)?;
     let outside = Outside::new(sh)?;
     cmd!(outside.sh, "tar xzf {archive} --strip-components=1").run()?;
     outside.try_with_only_go()?;
     outside.try_program("raftlab")
-}
-
-/// Builds `target/raftlab-VERSION-TARGET.tar.gz`.
-pub(crate) fn build_archive(sh: &Shell) -> Result<PathBuf> {
-    let stage = shell::empty_folder(sh, "target/archive")?;
-    cmd!(sh, "cargo install --locked --path framework/grader --root {stage} --target-dir target --no-track")
-        .run()?;
-    let host = cmd!(sh, "rustc --print host-tuple").read()?;
-    let name = format!("raftlab-{}-{host}", env!("CARGO_PKG_VERSION"));
-    let folder = sh.create_dir(stage.join(&name))?;
-    let texts = ["CHANGELOG.md", "LICENSE-APACHE", "LICENSE-MIT", "README.md", "docs", "recipes"];
-    cmd!(sh, "cp -r {stage}/bin/raftlab {texts...} {folder}").run()?;
-    let runner = folder.join(concat!("raftlab-go-", env!("CARGO_PKG_VERSION")));
-    sh.copy_file(go::build_runner(sh)?, runner)?;
-    sh.write_file(folder.join(GUIDE_FILE), guide(&Catalogue::read(&root())?))?;
-    let archive = root().join(format!("target/{name}.tar.gz"));
-    cmd!(sh, "tar czf {archive} -C {stage} {name}").run()?;
-    Ok(archive)
 }
 
 /// Writes the project that `docs/your-own-raft.md` of `lab` shows. `source` replaces the page's source

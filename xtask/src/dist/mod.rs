@@ -1,0 +1,3 @@
+//! Builds the files that a release distributes.
+
+pub(crate) mod archive;
