@@ -1,10 +1,5 @@
 //! Submissions that never lead, and each do one thing to their process.
 
-use std::fs::File;
-use std::io::Write;
-use std::mem::ManuallyDrop;
-use std::os::fd::FromRawFd;
-use std::os::unix::fs::FileTypeExt;
 use std::process::ExitCode;
 use std::sync::Arc;
 
@@ -21,6 +16,7 @@ pub(crate) fn battery_of(submission_name: &str) -> Option<ExitCode> {
         "reference" => Submission::of::<raft::Raft>(),
         "exits" => submission::<ActsWhenAsked<Exit>>(),
         "aborts" => submission::<ActsWhenAsked<Abort>>(),
+        #[cfg(unix)]
         "forges" => submission::<ActsWhenAsked<Forge>>(),
         "idle" => submission::<ActsWhenAsked<Nothing>>(),
         "unwritten" => submission::<ActsWhenAsked<Todo>>(),
@@ -41,6 +37,7 @@ trait End: Send + Sync + 'static {
 
 struct Exit;
 struct Abort;
+#[cfg(unix)]
 struct Forge;
 struct Nothing;
 struct Print;
@@ -74,8 +71,15 @@ impl End for Abort {
 
 /// Writes to every pipe of its process. Code can do that if it has found a way around the borrow
 /// checker.
+#[cfg(unix)]
 impl End for Forge {
     fn end() {
+        use std::fs::File;
+        use std::io::Write;
+        use std::mem::ManuallyDrop;
+        use std::os::fd::FromRawFd;
+        use std::os::unix::fs::FileTypeExt;
+
         for descriptor in 0..256 {
             // SAFETY: the file is not closed here, and a number without a file only causes an
             // error.

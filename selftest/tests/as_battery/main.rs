@@ -12,6 +12,7 @@ mod fakes;
 #[path = "../it/idle.rs"]
 mod idle;
 mod late_machine;
+#[cfg(unix)] // a battery can return its record only on Unix
 mod orders;
 mod process;
 mod stuck_debug;
@@ -34,6 +35,7 @@ fn main() -> ExitCode {
             let mut trials = command_line::trials();
             trials.extend(busy_loop::trials());
             trials.extend(late_machine::trials());
+            #[cfg(unix)]
             trials.extend(orders::trials());
             trials.extend(stuck_debug::trials());
             trials.extend(without_net::trials());

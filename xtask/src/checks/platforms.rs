@@ -85,13 +85,15 @@ pub(crate) fn windows(sh: &Shell) -> Result<()> {
 }
 
 pub(crate) fn msvc(sh: &Shell) -> Result<()> {
-    let check = "check --target x86_64-pc-windows-msvc -p lab-tests -p labrt --all-targets";
+    let check = "check --target x86_64-pc-windows-msvc --workspace --all-targets";
     Ok(Cross::new(sh, &[MSVC])?.cargo(check).arg("--keep-going").run()?)
 }
 
 pub(crate) fn macos(sh: &Shell) -> Result<()> {
     let cross = Cross::new(sh, FOR_MACOS)?;
     cross.cargo("check --workspace --all-targets --keep-going --target").arg(APPLE).run()?;
+    let runner = "check --manifest-path framework/go/Cargo.toml --locked --all-targets --target";
+    cross.cargo(runner).arg(APPLE).run()?;
     link_for_macos(sh, &cross)?;
     // These tests are built as usual, and compile their examples for macOS.
     let tests = cmd!(sh, "cargo test -p raftlab --lib -- build::bans build::shared");
