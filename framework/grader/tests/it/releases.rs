@@ -223,6 +223,22 @@ fn a_class_of_0_9_0_keeps_its_grades_and_its_adjustment_is_undone() {
     assert_eq!(imported("results/gradebook.csv"), ["4101 15", "4102 0", "4103 12"]);
 }
 
+#[test]
+fn tables_that_0_9_0_kept_in_utf_16_without_a_byte_order_mark_open() {
+    for order in [u16::to_le_bytes, u16::to_be_bytes] {
+        let lab = lab_with("0.9.0");
+        for name in [".roster", "decisions.csv", ".decisions.csv"] {
+            let text = lab.read(name).replace('\u{feff}', "");
+            let wide: Vec<u8> = text.encode_utf16().flat_map(order).collect();
+            lab.write(&format!("results/{name}"), wide);
+        }
+        let output = lab.run(&["merge", "results", "--out", "copy"]);
+        assert!(output.code <= 1, "{}", output.err);
+        let imported = lab.columns("copy/gradebook.csv", &["ID", "Lab 2A (3301)"]).split_off(1);
+        assert_eq!(imported, ["4101 13.5", "4102 0", "4103 12"]);
+    }
+}
+
 /// Before 0.4.0, a term had only the copies of its deadlines, and their order was not stored.
 #[test]
 fn an_old_term_takes_a_further_deadline() {

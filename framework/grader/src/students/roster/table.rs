@@ -110,7 +110,7 @@ impl Table {
         if bytes.len() > limit {
             return Err(io::Error::other(format!("a table may have at most {MEBIBYTES_MAX} MiB")));
         }
-        Ok(bytes)
+        Ok(with_byte_order_mark(bytes))
     }
 
     pub(crate) fn read(bytes: &[u8]) -> Result<Self, LineError> {
@@ -183,6 +183,22 @@ impl Table {
     pub(crate) fn describing_columns(&self) -> Vec<usize> {
         self.places().filter(|at| DESCRIBING.contains(&self.keys[*at].as_str())).collect()
     }
+}
+
+/// Migrates a table in UTF-16 without a byte order mark. The results folders of releases up to 0.9.0
+/// can contain one, as the instructor saved it.
+fn with_byte_order_mark(mut bytes: Vec<u8>) -> Vec<u8> {
+    let is_mostly_zero = |first: usize| {
+        let zero_count = bytes.iter().skip(first).step_by(2).filter(|byte| **byte == 0).count();
+        bytes.len() < 4 * zero_count
+    };
+    let mark = match encoding_rs::Encoding::for_bom(&bytes) {
+        None if is_mostly_zero(1) => [0xff, 0xfe],
+        None if is_mostly_zero(0) => [0xfe, 0xff],
+        _ => return bytes,
+    };
+    bytes.splice(..0, mark);
+    bytes
 }
 
 /// Refuses a table beyond the limits, without parsing it. A spreadsheet can add any number of empty
