@@ -43,8 +43,12 @@ jobs:
       - uses: actions/checkout@v5
       - run: rustup update stable
       - uses: Swatinem/rust-cache@v2
-      - run: cargo test --workspace
+      # With CI=true, a test fails instead of skipping itself if it lacks an archiver or the sandbox.
       - if: runner.os == 'Linux'
         run: |
           sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0
-          cargo test -p raftlab --test it
+          sudo apt-get update
+          sudo apt-get install -y 7zip default-jdk-headless libarchive-tools parallel unzip zip
+      - run: cargo test --workspace
+      - if: runner.os == 'Linux'
+        run: cargo test -p raftlab --test it

@@ -9,18 +9,29 @@ permissions:
 jobs:
   archive:
     strategy:
+      fail-fast: false
       matrix:
-        # A program needs at least the glibc of the system that has built it, so these are old.
-        runner: [ubuntu-22.04, ubuntu-22.04-arm, macos-latest]
+        # A program needs the glibc of the system that has built it. AlmaLinux 8 has 2.28.
+        include:
+          - { runner: ubuntu-latest, container: "almalinux:8" }
+          - { runner: ubuntu-24.04-arm, container: "almalinux:8" }
+          - { runner: macos-latest }
+          - { runner: macos-15-intel }
     runs-on: ${{ matrix.runner }}
+    container: ${{ matrix.container }}
     timeout-minutes: 60
     steps:
+      - if: matrix.container
+        run: |
+          dnf install -y gcc git-core
+          curl https://sh.rustup.rs -sSf | sh -s -- -y --default-toolchain none
+          echo "$HOME/.cargo/bin" >>"$GITHUB_PATH"
       - uses: actions/checkout@v5
       - uses: actions/setup-go@v6
         with:
           go-version: stable
           cache: false
-      - run: rustup update stable
+      - run: rustup toolchain install stable --profile minimal && rustup default stable
       - run: cargo xtask archive
       - name: Test the archive with only Go on the PATH
         run: |
@@ -33,8 +44,10 @@ jobs:
           name: ${{ matrix.runner }}
           path: target/raftlab-*.tar.gz
 
+  # A platform that fails does not hold back the archives of the others.
   draft:
     needs: archive
+    if: ${{ !cancelled() }}
     runs-on: ubuntu-latest
     permissions:
       contents: write
