@@ -1,6 +1,6 @@
-//! Packs the lab into a program that will run outside a checkout: a release build, or one that
-//! `cargo install --git` makes. Other builds carry nothing, so a change of the framework does not
-//! compile the grader again.
+//! Gives the grader the lab's tables of tests, and packs the lab into a program that will run outside
+//! a checkout: a release build, or one from sources that cargo has downloaded. Other builds carry
+//! nothing, so a change of the framework does not compile the grader again.
 
 #[allow(dead_code, reason = "the grader uses the rest")]
 #[path = "src/lab/layout.rs"]
@@ -10,25 +10,55 @@ use std::error::Error;
 use std::fmt::Write;
 use std::hash::{DefaultHasher, Hash, Hasher};
 use std::path::{Path, PathBuf};
-use std::{env, fs};
+use std::{env, fs, io};
 
 use walkdir::{DirEntry, WalkDir};
 
+/// The lab, in a package. A package cannot have folders with manifests of their own.
+const ARCHIVE: &str = "lab.tar";
+
+/// The modules of `lab/test_crates.rs`, and their files in the lab.
+const TABLES: [(&str, &str); 2] =
+    [("table", "tests/src/battery.rs"), ("optional_table", "tests/extensions/src/battery.rs")];
+
 fn main() -> Result<(), Box<dyn Error>> {
     println!("cargo::rerun-if-changed=build.rs");
-    // Cargo starts this script in the package.
-    let root = Path::new("../..");
     let out = PathBuf::from(env::var("OUT_DIR")?);
-    Ok(fs::write(out.join("bundle.rs"), bundle(&root.canonicalize()?)?)?)
+    // Cargo starts this script in the package.
+    let is_package = Path::new(ARCHIVE).exists();
+    let root = if is_package { unpack(&out)? } else { PathBuf::from("../..") };
+    fs::write(out.join("tables.rs"), tables(&root)?)?;
+
+    let root = root.canonicalize()?;
+    let carries_lab = is_package || env::var("PROFILE")? == "release" || is_download(&root);
+    let pieces = if carries_lab { pieces(&root)? } else { Vec::new() };
+    Ok(fs::write(out.join("bundle.rs"), bundle(&root, &pieces)?)?)
 }
 
-fn bundle(root: &Path) -> Result<String, Box<dyn Error>> {
+fn unpack(out: &Path) -> io::Result<PathBuf> {
+    let root = out.join("lab");
+    tar::Archive::new(fs::File::open(ARCHIVE)?).unpack(&root)?;
+    Ok(root)
+}
+
+fn tables(root: &Path) -> Result<String, Box<dyn Error>> {
+    let mut modules = String::new();
+    for (module, name) in TABLES {
+        let file = root.join(name);
+        println!("cargo::rerun-if-changed={}", file.display());
+        let table = fs::read_to_string(&file).map_err(|error| {
+            format!("cannot read the lab's {name}: {error}. Only `cargo xtask package` packs it")
+        })?;
+        writeln!(modules, "mod {module} {{\n{table}}}")?;
+    }
+    Ok(modules)
+}
+
+fn bundle(root: &Path, pieces: &[PathBuf]) -> Result<String, Box<dyn Error>> {
     let mut files = Vec::new();
-    if env::var("PROFILE")? == "release" || is_download(root) {
-        for piece in pieces(root)?.iter().filter(|piece| piece.exists()) {
-            println!("cargo::rerun-if-changed={}", piece.display());
-            add_files(piece, &mut files)?;
-        }
+    for piece in pieces.iter().filter(|piece| piece.exists()) {
+        println!("cargo::rerun-if-changed={}", piece.display());
+        add_files(piece, &mut files)?;
     }
     files.sort();
     files.dedup();

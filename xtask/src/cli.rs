@@ -64,6 +64,8 @@ pub enum Task {
     Pictures(pictures::Args),
     /// Build the release archive for this machine, and print its path
     Archive,
+    /// Build cargo's packages of the last commit, and print their paths. `raftlab` carries the lab
+    Package,
 }
 
 impl Task {
@@ -86,6 +88,10 @@ impl Task {
             Task::Book => book::build(sh),
             Task::Pictures(args) => args.run(sh),
             Task::Archive => dist::archive::build(sh).map(|it| println!("{}", it.display())),
+            Task::Package => {
+                dist::packages::build(sh)?.iter().for_each(|it| println!("{}", it.display()));
+                Ok(())
+            }
         }
     }
 }

@@ -1,9 +1,9 @@
-//! Uses the last commit from outside a checkout: installed, from an archive, and as a dependency.
+//! Uses the last commit outside a checkout: from git, an archive or packages, and as a dependency.
 
 use std::path::Path;
 
 use anyhow::{Result, ensure};
-use cargo_metadata::{MetadataCommand, Package};
+use serde_json::json;
 use tempfile::TempDir;
 use xshell::{Shell, cmd};
 
@@ -96,6 +96,10 @@ pub(crate) fn archive(sh: &Shell) -> Result<()> {
     let archive = dist::archive::build(sh)?;
     let outside = Outside::new(sh)?;
     cmd!(outside.sh, "tar xzf {archive} --strip-components=1").run()?;
+    let notices = outside.sh.read_file(dist::archive::NOTICES)?;
+    for library in ["zip", "wasmtime"] {
+        find(&format!("^{library} v"), &notices)?;
+    }
     outside.try_with_only_go()?;
     outside.try_program("raftlab")
 }
@@ -125,27 +129,33 @@ pub(crate) fn adapter(sh: &Shell) -> Result<()> {
     try_adapter(&outside.sh, &format!("git = {:?}", outside.url))
 }
 
-/// Packages the crates that an adapter needs, and runs the battery from these packages alone.
+/// Installs the program, and runs an adapter's battery, from the packages alone.
 pub(crate) fn package(sh: &Shell) -> Result<()> {
     let outside = Outside::new(sh)?;
-    let Outside { sh, url, .. } = &outside;
-    cmd!(sh, "git clone --quiet {url} clone").run()?;
-    let clone = shell::at(sh, "clone");
-    let members = MetadataCommand::new().current_dir(clone.current_dir()).no_deps().exec()?;
-    let is_private = |package: &&Package| package.publish.as_ref().is_some_and(Vec::is_empty);
-    let (private, public): (Vec<_>, Vec<_>) = members.packages.iter().partition(is_private);
-    let excluded = private.iter().map(|it| format!("--exclude={}", it.name));
-    cmd!(clone, "cargo package --quiet --workspace --target-dir target {excluded...}").run()?;
+    let settings = outside.folder.path().join("registry.toml");
+    sh.write_file(&settings, registry(sh, &outside.folder.path().join("registry"))?)?;
+    cmd!(
+        outside.sh,
+        "cargo install --quiet --debug --locked raftlab --config {settings} --root installed"
+    )
+    .run()?;
+    outside.try_program("installed/bin/raftlab")?;
 
-    // Cargo takes the unpacked packages instead of asking a registry.
-    let mut config = String::from("[patch.crates-io]\n");
-    for Package { name, version, .. } in public {
-        let folder = format!("{name}-{version}");
-        cmd!(sh, "tar xzf clone/target/package/{folder}.crate").run()?;
-        config += &format!("{name} = {{ path = \"../{folder}\" }}\n");
-    }
-    sh.remove_path("clone")?;
-    let adapter = shell::at(sh, sh.create_dir("adapter")?);
-    adapter.write_file(".cargo/config.toml", config)?;
+    let adapter = shell::at(&outside.sh, outside.sh.create_dir("adapter/.cargo")?.join(".."));
+    adapter.copy_file(settings, ".cargo/config.toml")?;
     try_adapter(&adapter, concat!("version = \"", env!("CARGO_PKG_VERSION"), "\""))
+}
+
+/// Fills `folder` with the packages and all that they need. Returns the settings with which cargo
+/// takes it for its usual registry.
+fn registry(sh: &Shell, folder: &Path) -> Result<String> {
+    cmd!(sh, "cargo vendor --quiet --locked --respect-source-config {folder}").run()?;
+    for package in dist::packages::build(sh)? {
+        cmd!(sh, "tar xzf {package} -C {folder}").run()?;
+        let checksum = cmd!(sh, "sha256sum {package}").read()?;
+        let checksums = json!({ "files": {}, "package": find(r"^\w+", &checksum)? });
+        let unpacked = folder.join(package.file_stem().unwrap_or_default());
+        sh.write_file(unpacked.join(".cargo-checksum.json"), checksums.to_string())?;
+    }
+    Ok(format!("source.crates-io.replace-with = 'own'\nsource.own.directory = {folder:?}\n"))
 }

@@ -39,7 +39,7 @@ pub(super) const STEPS: &[Step] = &[
     check("install::program", "cargo install --git, then a grading", install::program),
     check("install::archive", "the same with the archive, and Go without Rust", install::archive),
     check("install::adapter", "the battery as a git dependency", install::adapter),
-    check("install::package", "the battery from the output of cargo package", install::package),
+    check("install::package", "the program and the battery from packages", install::package),
     check("platforms::macos", "type check, link, and the bans on Mach-O", platforms::macos),
     check("platforms::msvc", "type check for Windows", platforms::msvc),
     check("platforms::aarch64", "the same event hashes under qemu", platforms::aarch64),

@@ -24,10 +24,8 @@ macro_rules! tests {
     };
 }
 
-#[path = "../../../../tests/extensions/src/battery.rs"]
-mod optional_table;
-#[path = "../../../../tests/src/battery.rs"]
-mod table;
+// The modules `table` and `optional_table`, as `build.rs` has copied them.
+include!(concat!(env!("OUT_DIR"), "/tables.rs"));
 
 impl Block {
     /// Whether its tests start servers of the crate `name`, or of one that needs it.
