@@ -93,7 +93,8 @@ pub(crate) fn macos(sh: &Shell) -> Result<()> {
     let cross = Cross::new(sh, FOR_MACOS)?;
     cross.cargo("check --workspace --all-targets --keep-going --target").arg(APPLE).run()?;
     let runner = "check --manifest-path framework/go/Cargo.toml --locked --all-targets --target";
-    cross.cargo(runner).arg(APPLE).run()?;
+    // wasmtime has a file in C. A check links nothing, so this machine's compiler will do.
+    cross.cargo(runner).arg(APPLE).env("CRATE_CC_NO_DEFAULTS", "1").run()?;
     link_for_macos(sh, &cross)?;
     // These tests are built as usual, and compile their examples for macOS.
     let tests = cmd!(sh, "cargo test -p raftlab --lib -- build::bans build::shared");
