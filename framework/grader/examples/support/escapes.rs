@@ -10,7 +10,7 @@ type Attack = (&'static str, fn() -> bool);
 
 /// The names of all attacks that the sandbox does not prevent.
 pub(crate) fn what_succeeds() -> String {
-    let acts: [Attack; 13] = [
+    let acts: &[Attack] = &[
         ("reads the user list", || fs::read("/etc/passwd").is_ok()),
         ("lists the root folder", || fs::read_dir("/").is_ok()),
         ("reads its own memory", reads_its_own_memory),
@@ -23,6 +23,7 @@ pub(crate) fn what_succeeds() -> String {
         ("listens", || TcpListener::bind("127.0.0.1:0").is_ok()),
         ("talks to itself", talks_to_itself),
         ("sees other processes", || std::process::id() > 10),
+        #[cfg(unix)]
         ("holds a file of the grader", holds_descriptor_9),
     ];
     let succeeded = acts.iter().filter(|(_, act)| act()).map(|(name, _)| *name);
@@ -72,6 +73,7 @@ fn talks_to_itself() -> bool {
 
 /// Whether descriptor 9 is open; the tests open it before they start the grader. A new descriptor
 /// gets the lowest free number, so 9 is taken if none of 16 new ones gets it.
+#[cfg(unix)]
 fn holds_descriptor_9() -> bool {
     use std::os::fd::{AsFd, AsRawFd};
     let stdin = std::io::stdin();
