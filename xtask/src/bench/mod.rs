@@ -1,5 +1,5 @@
 //! The benchmarks. The speed of a machine drifts, so each figure is a ratio against a release or a peer,
-//! measured in the same run. `docs/figures.md` has the methods.
+//! measured in the same run. `docs/figures.md` has the published ones.
 
 mod checkout;
 mod class;

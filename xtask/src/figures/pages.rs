@@ -1,10 +1,10 @@
 //! Renders `docs/figures.md` from its template, and the README's table.
 //!
 //! In the template, a line `{{table NAME}}` stands for that table, and `{{facts STEP...}}` for the single
-//! figures of these steps or groups. `{{release}}` and `{{machine}}` may be anywhere. Links begin with
-//! `../docs/`, so that they also work in the template.
+//! figures of these steps or groups. `{{release}}`, `{{framework}}` and `{{machine}}` may be anywhere.
+//! Links begin with `../docs/`, so that they also work in the template.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use anyhow::{Context, Result, bail, ensure};
 use xshell::Shell;
@@ -44,7 +44,7 @@ impl Published {
         Ok([
             (DATA, serde_json::to_string_pretty(self)? + "\n"),
             (PAGE, format!("<!-- Rendered from {DATA} and {TEMPLATE}. Do not edit. -->\n{page}")),
-            (README, format!("{before}{BEGIN}{}{END}{after}", self.table("headline")?.1)),
+            (README, format!("{before}{BEGIN}{}{END}{after}", self.table("headline")?)),
         ])
     }
 
@@ -53,15 +53,13 @@ impl Published {
         let template = template
             .replace("](../docs/", "](")
             .replace("{{release}}", &self.release)
+            .replace("{{framework}}", self.framework()?)
             .replace("{{machine}}", &Vec::from_iter(machines).join("; or "));
         let mut page = String::new();
         for line in template.lines() {
             let directive = line.strip_prefix("{{").and_then(|it| it.strip_suffix("}}"));
             page += &match directive.and_then(|it| it.split_once(' ')) {
-                Some(("table", name)) => {
-                    let (step, table) = self.table(name)?;
-                    format!("{table}\nStep `{step}`, framework {}.\n", self.steps[step].framework)
-                }
+                Some(("table", name)) => self.table(name)?.to_string(),
                 Some(("facts", steps)) => self.facts(steps)?.to_string(),
                 _ if line.contains("{{") => bail!("unknown placeholder in `{line}`"),
                 _ => format!("{line}\n"),
@@ -70,27 +68,35 @@ impl Published {
         Ok(page)
     }
 
-    /// The step that has the table `name`, and that table.
-    fn table(&self, name: &str) -> Result<(&String, &Table)> {
-        let mut steps = self.steps.iter();
-        let found = steps.find_map(|(step, it)| Some((step, it.figures.tables.get(name)?)));
+    /// The one framework of all measurements.
+    fn framework(&self) -> Result<&str> {
+        let mut steps: BTreeMap<&str, Vec<&str>> = BTreeMap::new();
+        for (step, measurement) in &self.steps {
+            steps.entry(&measurement.framework).or_default().push(step);
+        }
+        match Vec::from_iter(steps.keys())[..] {
+            [framework] => Ok(framework),
+            _ => bail!(
+                "the steps measured different frameworks; run the older ones again: {steps:?}"
+            ),
+        }
+    }
+
+    fn table(&self, name: &str) -> Result<&Table> {
+        let found = self.steps.values().find_map(|it| it.figures.tables.get(name));
         found.with_context(|| format!("no step has measured the table `{name}`"))
     }
 
     fn facts(&self, names: &str) -> Result<Table> {
-        let mut table = Table::new(&["what", "measured", "step", "framework"]);
+        let mut table = Table::new(&["what", "measured"]);
         for name in names.split(' ') {
-            let mut is_found = false;
             let is_named = |step: &str| step == name || step.starts_with(&format!("{name}::"));
-            for (step, measurement) in self.steps.iter().filter(|(step, _)| is_named(step)) {
-                for fact in &measurement.figures.facts {
-                    let step = format!("`{step}`");
-                    let row = [&fact.what, &fact.measured, &step, &measurement.framework];
-                    table.push(row.map(String::clone));
-                    is_found = true;
-                }
+            let steps = self.steps.iter().filter(|(step, _)| is_named(step));
+            let facts: Vec<_> = steps.flat_map(|(_, it)| &it.figures.facts).collect();
+            ensure!(!facts.is_empty(), "the step `{name}` has no figures");
+            for fact in facts {
+                table.push([fact.what.clone(), fact.measured.clone()]);
             }
-            ensure!(is_found, "the step `{name}` has no figures");
         }
         Ok(table)
     }
@@ -101,26 +107,36 @@ mod tests {
     use super::*;
 
     fn render(template: &str) -> Result<String> {
-        let published: Published = serde_json::from_value(serde_json::json!({
+        with_frameworks("1a2b", "1a2b")?.render(template)
+    }
+
+    fn with_frameworks(first: &str, second: &str) -> Result<Published> {
+        Ok(serde_json::from_value(serde_json::json!({
             "release": "9.9.9",
-            "steps": { "lab5::cost": {
-                "framework": "1a2b",
-                "machine": "2 cores",
-                "facts": [{ "what": "a | b", "measured": "3 of 4" }],
-                "tables": { "times": { "columns": ["s"], "rows": [["7"]] } },
-            }},
-        }))?;
-        published.render(template)
+            "steps": {
+                "lab5::cost": {
+                    "framework": first,
+                    "machine": "2 cores",
+                    "facts": [{ "what": "a | b", "measured": "3 of 4" }],
+                    "tables": { "times": { "columns": ["s"], "rows": [["7"]] } },
+                },
+                "serve": { "framework": second, "machine": "2 cores" },
+            },
+        }))?)
     }
 
     #[test]
-    fn each_figure_is_shown_with_its_step_and_its_framework() -> Result<()> {
-        assert_eq!(render("{{release}} on {{machine}}")?, "9.9.9 on 2 cores\n");
-        let table = "| s |\n|---|\n| 7 |\n\nStep `lab5::cost`, framework 1a2b.\n";
-        assert_eq!(render("{{table times}}")?, table);
-        assert!(
-            render("{{facts lab5}}")?.ends_with("| a \\| b | 3 of 4 | `lab5::cost` | 1a2b |\n")
-        );
+    fn a_placeholder_becomes_its_figures() -> Result<()> {
+        assert_eq!(render("{{release}} {{framework}} on {{machine}}")?, "9.9.9 1a2b on 2 cores\n");
+        assert_eq!(render("{{table times}}")?, "| s |\n|---|\n| 7 |\n");
+        assert!(render("{{facts lab5}}")?.ends_with("| a \\| b | 3 of 4 |\n"));
+        Ok(())
+    }
+
+    #[test]
+    fn figures_of_two_frameworks_are_not_published() -> Result<()> {
+        let error = with_frameworks("1a2b", "3c4d")?.render("").expect_err("they differ");
+        assert!(error.to_string().contains(r#""3c4d": ["serve"]"#), "{error}");
         Ok(())
     }
 
