@@ -24,6 +24,7 @@ fn an_instructor_grades_corrects_and_defends_a_deadline() {
     decide(&act, &course);
     grade_a_folder(&act, &course);
     add_hidden_tests(&act, &course);
+    follow_the_gradebook_example(&act, &course);
     act.end();
 }
 
@@ -126,4 +127,26 @@ fn add_hidden_tests(act: &Act, course: &Shell) {
         .run("./grade.sh good.tar.gz 2A --hidden ../hidden --clock virtual --out results-2H")
         .succeeds();
     assert_eq!(class::score(course, "results-2H", "good", "2H"), "5");
+}
+
+fn follow_the_gradebook_example(act: &Act, course: &Shell) {
+    let page = "docs/gradebooks.md";
+    let table = |maximum: &str| {
+        let headings = "Student,ID,SIS Login ID,Section,Lab 2A (3301)";
+        act.quote(page, &format!("{headings}\n    Points Possible,,,,{maximum}\n"))
+    };
+    course.run("rm -r results-2A").succeeds();
+    class::download(course, &[(ANN, "slow.tar.gz"), (BOB, "good.tar.gz")]);
+    course.write("export.csv", &table("100"));
+    course.run(&*act.quote(page, "./grade.sh download.zip 2A")).says("\nto do\n");
+    course.run(&*act.quote(page, "./grade.sh decide")).succeeds().says("ready to import");
+    let gradebook = || course.read("results-2A/gradebook.csv").replace('\r', "");
+    assert_eq!(gradebook().trim_end(), table("100.00").trim_end());
+
+    let edited = table("100").with("ann,DS,", "ann,DS,40").with("bob,DS,", "bob,DS,100");
+    course.write("new.csv", &edited);
+    let output = course.run(&*act.quote(page, "./grade.sh download.zip --roster"));
+    act.compare(page, "adopted", &output);
+    assert_eq!(finals(course), ["6", "15"]);
+    assert!(gradebook().contains("ann,DS,40\n"), "{}", gradebook());
 }
