@@ -1,4 +1,8 @@
 //! The cost of the randomized tests, and how soon they catch rare mutants.
+//!
+//! The time to a catch is the number of seeds per catch, multiplied by the time for one seed of the
+//! mutant's R part. If no search catches a mutant, that time is a lower bound. The generator was tuned
+//! with these mutants in view.
 
 use anyhow::{Result, ensure};
 use xshell::{Shell, cmd};

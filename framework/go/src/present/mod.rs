@@ -6,6 +6,13 @@
 //! * `rsm` replicates a counter of the lab. `counters` calls it, and `executions` checks it.
 //! * `kvraft1` has the clerk of lab 1. `store` makes its clients, and `history` checks their answers.
 //!
+//! The counter reports each `DoOp`, `Snapshot` and `Restore` with its caller's line. So a wrong state is
+//! found at the call that shows it, and the trail needs no field names.
+//!
+//! In a replicated store, a put that ended as `ErrMaybe` may still take effect later. The network duplicates
+//! no request, because MIT's does not, and a version alone cannot tell a duplicate from a rival. No test
+//! forges `ErrWrongLeader`: depending on its `rsm`, a clerk may rightly trust that answer.
+//!
 //! `sharded` has the tests of the present lab 5, `shardkv1`.
 
 mod counters;

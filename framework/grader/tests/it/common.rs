@@ -251,8 +251,9 @@ pub(crate) fn documented_after(text: &str) -> BTreeSet<String> {
     let (_, page) = page.split_once(text).expect("the words");
     let rows = page.lines().skip_while(|line| !line.starts_with("|---")).skip(1);
     rows.take_while(|line| line.starts_with('|'))
-        .filter_map(|line| line.strip_prefix("| `")?.split_once('`'))
-        .map(|(path, _)| path.to_owned())
+        .filter_map(|line| line.split('|').nth(1))
+        .flat_map(|names| names.split(','))
+        .map(|name| name.trim().trim_matches('`').to_owned())
         .collect()
 }
 

@@ -14,6 +14,13 @@
 //! | `log.rs`, `log_store.rs` | the log in memory, and the task that writes it |
 //! | `state_machine.rs`, `snapshots.rs` | messages to the service, and its snapshots |
 //! | `disk.rs` | the `Persister` as a disk, which takes time with the feature `slow-disk` |
+//!
+//! `cargo xtask validate openraft` runs the battery on it. The adapter has two limitations:
+//!
+//! * Its `start` blocks until openraft has assigned an index. The reference service calls `start` under its
+//!   lock, so this violates rule L4. Part 3A still passes.
+//! * Its `state` reads the term from openraft's metrics, and the tests let it lag 100 ms behind the messages.
+//!   With `slow-disk` it can lag more, so a few seeds fail with "a server acts in an earlier term than it has seen".
 
 #![forbid(unsafe_code)]
 

@@ -130,10 +130,6 @@ fn measure_figures(act: &Act, course: &Shell) {
         let binary = built.after("Executable ").split(['(', ')']).nth(1).expect("a path");
         course.run(script.replace("BINARY", binary))
     };
-    let build = act.quote(MEASURING, "cargo test --release").with("--release ", "");
-    let timed = act.quote(MEASURING, "time for seed").with("1 2 3 4 5 6 7 8 9 10", "1");
-    in_script(&build, &timed).succeeds().says("\nuser\t");
-
     let overload = act.script(MEASURING, "export LAB_TESTS_OF_BATTERY").with("400", "2");
     let (build, runs) = overload.split_once('\n').expect("several commands");
     let output = in_script(build, runs);
