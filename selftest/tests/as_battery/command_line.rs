@@ -14,7 +14,7 @@ pub(crate) fn trials() -> Vec<Trial> {
             vec![$(Trial::test(stringify!($name), || { $name(); Ok(()) })),*]
         };
     }
-    trials![
+    let mut trials = trials![
         the_list_is_the_table,
         nothing_but_the_list_is_printed_for_tools,
         several_filters_select_the_tests_of_each,
@@ -30,11 +30,8 @@ pub(crate) fn trials() -> Vec<Trial> {
         trials_shorten_a_random_run,
         a_failure_names_the_command_that_repeats_it,
         a_failure_has_a_picture,
-        a_servers_prints_are_in_its_column,
-        shrinking_prints_nothing,
         tools_get_the_results_as_json,
         one_mistake_is_one_cause,
-        failed_tests_run_again_with_their_seeds_until_they_pass,
         fail_fast_starts_no_test_after_a_failure,
         a_rule_selects_its_targeted_tests,
         a_brief_run_has_the_event_hash_of_the_shrunk_one,
@@ -44,7 +41,16 @@ pub(crate) fn trials() -> Vec<Trial> {
         an_unknown_flag_is_refused_with_the_command_for_help,
         a_submission_that_exits_does_not_pass,
         a_submission_that_aborts_is_contained,
-    ]
+    ];
+    // Only on Unix can the battery capture what a server prints, and a test call `cp`.
+    if cfg!(unix) {
+        trials.extend(trials![
+            a_servers_prints_are_in_its_column,
+            shrinking_prints_nothing,
+            failed_tests_run_again_with_their_seeds_until_they_pass,
+        ]);
+    }
+    trials
 }
 
 fn the_list_is_the_table() {
@@ -109,8 +115,9 @@ fn a_passing_test_shows_its_figures_and_no_more() {
     let ran = battery("reference", &["initial_election"]).run();
     ran.ends_with(0)
         .says("committed commands\ntest 2A::initial_election ... ok   ")
-        .says("\nnext    one seed misses many bugs; `./grade.sh watch 2A`")
         .is_silent_about("Test (2A)");
+    let advice = "\nnext    one seed misses many bugs; `./grade.sh watch 2A`";
+    assert_eq!(ran.out.contains(advice), cfg!(unix), "only Unix has the grader: {}", ran.out);
 }
 
 fn no_capture_shows_what_a_test_prints() {

@@ -3,8 +3,6 @@
 use std::collections::BTreeSet;
 use std::process::Command;
 
-use lab_report::places::STUDENT_CRATES;
-
 /// Each package that cargo builds with these arguments, with its features.
 pub(crate) fn packages(args: &[&str]) -> BTreeSet<String> {
     let mut cargo = Command::new(env!("CARGO"));
@@ -16,13 +14,16 @@ pub(crate) fn packages(args: &[&str]) -> BTreeSet<String> {
     text.lines().map(str::to_owned).collect()
 }
 
-/// The name and the version in a line of [`packages`].
-fn name(line: &str) -> Vec<&str> {
-    line.split(' ').take(2).collect()
-}
-
 #[test]
+#[cfg(target_os = "linux")] // `lab-features` leaves out the bindings of other systems
 fn all_programs_share_the_build_of_cargo_test() {
+    use lab_report::places::STUDENT_CRATES;
+
+    /// The name and the version in a line of [`packages`].
+    fn name(line: &str) -> Vec<&str> {
+        line.split(' ').take(2).collect()
+    }
+
     let test_packages = packages(&[]);
     let shared: BTreeSet<_> = test_packages.iter().map(|line| name(line)).collect();
     let programs = ["raftlab", "lab-serve", "xtask"].map(|name| ["-p", name, "-eno-dev"]);
