@@ -154,19 +154,14 @@ fn a_run_that_dies_is_repeated_alone_and_the_others_go_on() {
 
 #[test]
 fn a_run_that_also_dies_alone_is_aborted() {
-    let fixture = Fixture::new(&["aborts", "exits_zero"]);
-    let output = stress(&fixture, &["--runs", "5", "--out", "all"]);
-    assert_eq!(
-        output.total(),
-        "total 10 runs: 0 passed, 10 aborted",
-        "exit code 0 does not mean that the run passed"
-    );
-    assert_eq!(output.code, 1, "{}", output.out);
-    assert!(
-        output.out.contains("ABORTED  the process ended with signal # (SIGABRT)"),
-        "{}",
-        output.out
-    );
+    // In one command, both would be one group, whose example is the run that happens to end first.
+    for (test, end) in [("aborts", "signal # (SIGABRT)"), ("exits_zero", "exit code #")] {
+        let output = stress(&Fixture::new(&[test]), &["--runs", "5", "--out", "all"]);
+        assert_eq!(output.total(), "total 5 runs: 0 passed, 5 aborted", "{test} is no pass");
+        assert_eq!(output.code, 1, "{}", output.out);
+        let symptom = format!("ABORTED  the process ended with {end}");
+        assert!(output.out.contains(&symptom), "{}", output.out);
+    }
 }
 
 #[test]
