@@ -87,6 +87,8 @@ fn work_in_the_newer_hand_out_is_no_skeleton() {
 #[test]
 fn a_hand_out_of_0_9_0_needs_no_record() {
     let course = Course::new();
+    let manifest = course.read("project/Cargo.toml").replace(env!("CARGO_PKG_VERSION"), "0.9.0");
+    course.write("project/Cargo.toml", &manifest);
     course.succeed("project", "handout lab 2A");
     fs::remove_file(course.path("lab/framework/handed-out.txt")).expect("the record");
     course.append("project/LICENSE-MIT", "Newer.\n");

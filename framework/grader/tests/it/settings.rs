@@ -44,7 +44,7 @@ fn with_grade_sh(lab: &str) -> tempfile::TempDir {
     let wrapper = folder.path().join("student/wrapper");
     for (name, text) in [
         (format!("{lab}/grade.sh"), include_str!("../../../../grade.sh")),
-        (format!("{lab}/Cargo.toml"), "[package]\nname = \"grader\"\nedition = \"2024\"\n"),
+        (format!("{lab}/Cargo.toml"), "[package]\nname = \"raftlab\"\nedition = \"2024\"\n"),
         (format!("{lab}/src/main.rs"), r#"fn main() { print!("{:?}", std::env::current_dir()) }"#),
         ("student/wrapper".to_owned(), "touch \"$0.ran\"\nexec \"$@\"\n"),
         ("student/.cargo/config.toml".to_owned(), &format!("build.rustc-wrapper = {wrapper:?}\n")),
