@@ -79,7 +79,7 @@ mod tests {
         let notices = text(&shell::new()?, &["framework/grader/Cargo.toml"])?;
         find(r"^colored v\S+  MPL-2.0  https://", &notices)?;
         find(r"^======== colored v\S+\n\nMozilla Public License", &notices)?;
-        for other in ["insta", "serde_derive", "lab-report"] {
+        for other in ["insta", "quote", "lab-report"] {
             assert!(!notices.contains(&format!("\n{other} v")), "{other} is not distributed");
         }
         Ok(())
