@@ -21,6 +21,7 @@
 #![forbid(unsafe_code)]
 
 mod a_append_entries;
+mod act;
 pub mod applied;
 pub mod b_backing_up;
 mod breach;
@@ -46,6 +47,7 @@ mod minor;
 mod n_snapshots;
 mod observations;
 mod p_persistence;
+mod phrases;
 mod proposals;
 mod q_stable_leader;
 mod quorum;
@@ -60,6 +62,7 @@ pub mod v_versions;
 mod violation;
 pub mod voters;
 
+pub use act::Act;
 pub use breach::{Breach, Description, Rule, Severity, Trail};
 pub use checkers::Checkers;
 pub use f_fresh_reads::OpenRead;
@@ -70,14 +73,13 @@ pub use lab_only::LabOnly;
 pub use lab_report::{counted, seconds};
 pub(crate) use observations::{KnownState, LateReply};
 pub use observations::{Observations, Occasion, ServerIncarnation, ShownState, SnapshotSource};
+use phrases::before_crash;
+pub use phrases::{servers, shown, term_in_reply};
 pub use proposals::Proposals;
 pub use quorum::Quorum;
 pub use role::Role;
 pub use standstill::Standstill;
-use violation::before_crash;
-pub use violation::{
-    Act, Moment, Violation, WitnessedStep, check_at_most, servers, shown, term_in_reply,
-};
+pub use violation::{Moment, Violation, WitnessedStep, check_at_most};
 
 /// The result of a check.
 pub type Check = Result<(), Violation>;

@@ -8,7 +8,7 @@ use lab_messages::Members;
 use lab_report::evidence::micros;
 use lab_report::{EventId, Fact, FactKind, seconds};
 
-use crate::{Breach, Check};
+use crate::{Act, Breach, Check};
 
 /// A broken rule, and two facts that contradict each other.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -78,82 +78,6 @@ pub enum Moment {
     Client(usize, Duration),
     /// Something happened in the cluster.
     At(Duration),
-}
-
-/// An act that broke a rule. The picture of a failure marks its event, if the record has one.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Act {
-    /// The act of this server at the moment when the violation is found.
-    Now(usize),
-    /// The last request that this server sent to others.
-    Request(usize),
-    /// This server last sent this entry, or the snapshot that ends with it.
-    Sent {
-        /// The server.
-        server: usize,
-        /// The index of the entry.
-        index: u64,
-    },
-    /// This server became leader.
-    Election(usize),
-    /// This server applied the entry at this index.
-    Applied {
-        /// The server.
-        server: usize,
-        /// The index of the entry.
-        index: u64,
-    },
-    /// This server got or made its last snapshot.
-    Snapshot(usize),
-    /// The last answer that this client had got by this time.
-    Answer {
-        /// The number of the client.
-        client: usize,
-        /// The time.
-        until: Duration,
-    },
-    /// This server did not do what it should.
-    Nothing(usize),
-}
-
-impl Act {
-    /// The same act, with this `offset` added to the number of its server.
-    fn shifted(mut self, offset: usize) -> Self {
-        match &mut self {
-            Self::Now(server)
-            | Self::Request(server)
-            | Self::Election(server)
-            | Self::Sent { server, .. }
-            | Self::Applied { server, .. }
-            | Self::Snapshot(server)
-            | Self::Nothing(server) => *server += offset,
-            Self::Answer { .. } => {}
-        }
-        self
-    }
-
-    /// The server that did it. `None` if only its effect on a client is known.
-    #[doc(hidden)]
-    pub fn server(self) -> Option<usize> {
-        match self {
-            Self::Now(server)
-            | Self::Request(server)
-            | Self::Election(server)
-            | Self::Sent { server, .. }
-            | Self::Applied { server, .. }
-            | Self::Snapshot(server)
-            | Self::Nothing(server) => Some(server),
-            Self::Answer { .. } => None,
-        }
-    }
-
-    /// The index of the entry that it is about.
-    pub(crate) fn index(self) -> Option<u64> {
-        match self {
-            Self::Sent { index, .. } | Self::Applied { index, .. } => Some(index),
-            _ => None,
-        }
-    }
 }
 
 impl Violation {
@@ -425,36 +349,4 @@ pub fn check_at_most(most: u64, count: u64, breach: Breach, what: &str) -> Check
         return Ok(());
     }
     Err(Violation::new(breach, format!("at most {most} {what}"), format!("there were {count}")))
-}
-
-/// Quotes a command for a failure message. Shows only the beginning of a long one.
-pub fn shown(command: &[u8]) -> String {
-    const MOST: usize = 24;
-    let text = String::from_utf8_lossy(&command[..command.len().min(MOST)]);
-    match command.len() {
-        0..=MOST => format!("`{text}`"),
-        bytes => format!("`{text}...` ({bytes} bytes)"),
-    }
-}
-
-/// Describes the term in a reply. The harness reads 0, `None` and negative numbers alike.
-pub fn term_in_reply(term: u64) -> String {
-    if term == 0 { "no term (0, `None` or negative)".to_owned() } else { format!("term {term}") }
-}
-
-/// Lists servers for a message, such as "servers 0, 1 and 2" or "no server".
-pub fn servers(numbers: &[usize]) -> String {
-    match numbers {
-        [] => "no server".to_owned(),
-        [one] => format!("server {one}"),
-        [most @ .., last] => {
-            let most: Vec<_> = most.iter().map(ToString::to_string).collect();
-            format!("servers {} and {last}", most.join(", "))
-        }
-    }
-}
-
-/// The suffix for a fact that a server may have forgotten in a crash. Empty if it has not crashed.
-pub(crate) fn before_crash(has_crashed: bool) -> &'static str {
-    if has_crashed { ", before it crashed" } else { "" }
 }
