@@ -1,11 +1,14 @@
 //! The checks of mutants and variants outside `validate`: a sample for CI, and the long ones.
 
 use anyhow::{Result, ensure};
+use serde::Deserialize;
 use xshell::{Shell, cmd};
 
 use crate::figures::Figures;
 use crate::setup::Toolset;
 use crate::validate::matrix::{self, Row};
+
+const HARMLESS: &str = "selftest/harmless.toml";
 
 /// The names that `./grade.sh mutants` selects with these arguments.
 pub(crate) fn names(sh: &Shell, arguments: &[&str]) -> Result<Vec<String>> {
@@ -82,9 +85,52 @@ fn catch_generated(sh: &Shell, crates: &[&str], flags: &[&str]) -> Result<()> {
     let list = cmd!(sh, "cargo mutants --list --json {packages...} --exclude-re {survivor}");
     let folder = crate::release::FOLDER;
     sh.write_file(format!("{folder}/generated.json"), list.read()?)?;
+    let generated = cmd!(sh, "./grade.sh mutants --generated {folder}/generated.json --list");
+    ensure_all_exist(&sh.read_file(HARMLESS)?, crates, &generated.read()?)?;
     cmd!(sh, "./grade.sh mutants --generated {folder}/generated.json --resume {folder}/generated")
         .args(["--gradings", "1", "--seeds", "10"])
         .args(flags)
         .run()?;
     Ok(())
+}
+
+#[derive(Deserialize)]
+struct HarmlessFile {
+    harmless: Vec<Harmless>,
+}
+
+#[derive(Deserialize)]
+struct Harmless {
+    mutants: Vec<String>,
+}
+
+/// Fails if the text of `HARMLESS` names a mutant of these `crates` that is not `generated`. An edit
+/// of the reference can rename a mutant, and the run would show that only after an hour.
+fn ensure_all_exist(harmless: &str, crates: &[&str], generated: &str) -> Result<()> {
+    let file: HarmlessFile = toml::from_str(harmless)?;
+    let mut unknown: Vec<_> = file.harmless.into_iter().flat_map(|it| it.mutants).collect();
+    unknown.retain(|mutant| {
+        crates.iter().any(|name| mutant.starts_with(&format!("{name}/")))
+            && !generated.lines().any(|line| line.ends_with(&format!(" {mutant}")))
+    });
+    ensure!(unknown.is_empty(), "{HARMLESS} names unknown mutants:\n  {}", unknown.join("\n  "));
+    Ok(())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_harmless_mutant_that_is_no_longer_generated_is_named() -> Result<()> {
+        let harmless =
+            r#"harmless = [{ mutants = ["raft/a.rs: replace <", "kvsrv/b.rs: delete !"] }]"#;
+        let check = |generated| ensure_all_exist(harmless, &["raft"], generated);
+        check("raft.a.1   raft/a.rs: replace <")?;
+        for generated in ["raft.a.1   raft/a.rs: replace >", "raft.a.1   kvraft/a.rs: replace <"] {
+            let error = check(generated).expect_err("it is another mutant").to_string();
+            assert!(error.ends_with("mutants:\n  raft/a.rs: replace <"), "{error}");
+        }
+        Ok(())
+    }
 }
