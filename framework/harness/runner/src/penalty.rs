@@ -63,9 +63,27 @@ impl Test {
 
 impl<'a> Battery<'a> {
     /// The first targeted test that fails for `breach`. If `breach` only wastes work or time, any
-    /// kind of test qualifies.
+    /// kind of test qualifies. No test targets what fails them all.
     pub(crate) fn test_targeting(&self, breach: Breach) -> Option<&'a Test> {
+        if !breach.is_cost && matches!(breach.severity, Severity::Harm | Severity::Limit) {
+            return None;
+        }
         let can_aim = |test: &Test| breach.is_cost || test.approach == Approach::Targeted;
         self.tests.iter().find(|test| can_aim(test) && test.fails_for(breach))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_test_targets_the_violations_that_it_names_but_no_harm() {
+        let test = Test::new("1X::other_lab", "", &["V1"], |_| {});
+        let tests = [test.with_approach(Approach::Targeted).failing_for(&[Breach::UNSAVED_TERM])];
+        let targeting = |breach| Battery::new(&tests).test_targeting(breach).map(|it| it.name);
+        assert_eq!(targeting(Breach::UNSAVED_TERM), Some("1X::other_lab"));
+        assert_eq!(targeting(Breach::OTHER_THAN_SCRIPTED), None);
+        assert_eq!(targeting(Breach::SUBMIT_HANGS), None);
     }
 }
