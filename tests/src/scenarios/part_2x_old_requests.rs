@@ -58,7 +58,7 @@ fn repeat_all(cluster: &Cluster, commands: u64) {
 
 /// Sends earlier requests to `server` again, through `end`: up to `MOST` in their original order,
 /// then all snapshots, then random requests, and then the last two snapshots, the newer one first.
-fn repeat(cluster: &Cluster, wiretap: &Wiretap, server: usize, end: &str) {
+fn repeat(cluster: &Cluster, wiretap: &Wiretap, server: usize, end: &'static str) {
     const MOST: usize = 60;
     let requests =
         wiretap.requests(|it| it.to == server && it.from.is_some_and(|from| from != server));
@@ -69,6 +69,6 @@ fn repeat(cluster: &Cluster, wiretap: &Wiretap, server: usize, end: &str) {
     let at_random = (0..MOST / 2).map(|_| &others[cluster.random(0..others.len())]);
     let again = snapshots.iter().rev().take(2);
     for request in in_order.chain(at_random).chain(again) {
-        cluster.network().call(end, request.method, request.bytes.clone());
+        cluster.repeat_request(end, request.method, request.bytes.clone());
     }
 }

@@ -77,7 +77,7 @@ fn repeat_own_snapshots(cluster: &Cluster, wiretap: &Wiretap, follower: usize) {
         cluster.disconnect(leader);
         for request in wiretap.requests(|it| it.kind == Kind::InstallSnapshot && it.to == follower)
         {
-            cluster.network().call("repeater", request.method, request.bytes);
+            cluster.repeat_request("repeater", request.method, request.bytes);
         }
         if crash {
             cluster.restart(follower);
@@ -261,7 +261,7 @@ fn overtake_snapshot(cluster: &Cluster, leader: usize) {
     cluster.make_extra_end("repeater", follower);
     for snapshot in early {
         let request = snapshot.request_value().bytes().to_vec();
-        cluster.network().call("repeater", snapshot.method(), request);
+        cluster.repeat_request("repeater", snapshot.method(), request);
     }
     cluster.agree(3);
 }

@@ -138,6 +138,18 @@ fn a_server_that_orders_requests_by_time_is_not_blamed_for_the_order_of_copies()
 }
 
 #[test]
+fn a_request_of_an_earlier_term_may_get_no_answer() {
+    let ignoring = |lock: &str| {
+        let wait = format!("if args.Term < rf.currentTerm {{ {lock} }}");
+        Solution::correct()
+            .edit("lastTerm := rf.termAt(", &format!("{wait}; lastTerm := rf.termAt("))
+            .run("old_requests old_snapshots")
+    };
+    ignoring("rf.mu.Unlock(); select {}").passes();
+    ignoring("select {}").exits(1);
+}
+
+#[test]
 fn no_server_gets_a_call_after_kill() {
     let solution = Solution::correct()
         .edit("observe(term int) {", "observe(term int) { if rf.stopped { panic(1) }");

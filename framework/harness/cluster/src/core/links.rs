@@ -2,7 +2,10 @@
 
 use lab_messages::Envelope;
 use lab_report::evidence::Standing;
+use labrpc::MethodName;
 use labrpc_host::{Event, Hold, Stage};
+use labrt::time::Duration;
+use labrt::{channel, thread};
 use labrt_host::Stalls;
 
 use super::events::ServerEvent;
@@ -44,6 +47,15 @@ impl<K: GroupKind> Group<K> {
     pub fn make_extra_end(&self, name: &str, server: usize) {
         self.network().make_end(name, self.name(server));
         self.network().enable(name, true);
+    }
+
+    /// Delivers an old `request` through the extra `end`, and waits briefly for the answer. A server
+    /// may leave such a request unanswered: to its sender, that is a lost reply.
+    pub fn repeat_request(&self, end: &'static str, method: MethodName, request: Vec<u8>) {
+        let network = self.network().clone();
+        let (answer, answered) = channel::bounded(1);
+        thread::spawn(move || answer.send(network.call(end, method, request)));
+        let _ = answered.recv_timeout(Duration::from_millis(200));
     }
 
     /// Stops messages from one server to another.
