@@ -120,7 +120,7 @@ func (s *solution) namesForRaft(a *api) map[string]any {
 		"State":           a.state.Name(),
 		"Snapshot":        a.snapshot.Name(),
 		"HasSizeFlag":     a.sizeFlag() != nil,
-		"HasKill":         method(a.raft, "Kill") != nil,
+		"HasKill":         s.isKilled(a),
 		"HasSnapshots":    a.hasSnapshots(),
 		"HasSnapshotTerm": member(a.applyMsg, "SnapshotTerm") != nil,
 		"HasCondInstall":  s.needsCondInstall(a),

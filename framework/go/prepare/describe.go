@@ -30,7 +30,7 @@ func (s *solution) describe(a *api) *description {
 	d := &description{
 		Root:          s.root,
 		Edition:       s.edition(a),
-		HasKill:       method(a.raft, "Kill") != nil,
+		HasKill:       s.isKilled(a),
 		HasSnapshots:  a.hasSnapshots(),
 		StoreReplicas: s.storeReplicas(),
 		Unwritten:     s.unwritten(a),
@@ -57,6 +57,12 @@ func (s *solution) describe(a *api) *description {
 		}
 	}
 	return d
+}
+
+// isKilled reports whether MIT's tester calls the Kill of this Raft. From 2026, it ends the process
+// instead, so a Kill that is left over need not work.
+func (s *solution) isKilled(a *api) bool {
+	return method(a.raft, "Kill") != nil && s.edition(a) < 2026
 }
 
 // edition infers the year of the course. Where possible, the adapters check for a method instead of

@@ -34,6 +34,7 @@ pub(crate) struct Description {
     pub(crate) root: PathBuf,
     /// The year of the course.
     pub(crate) edition: u32,
+    /// Whether its Raft has a `Kill` that MIT's tests call.
     pub(crate) has_kill: bool,
     /// Whether Raft has the snapshot interface of 2021 and later.
     pub(crate) has_snapshots: bool,

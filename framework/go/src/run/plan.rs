@@ -100,7 +100,7 @@ pub(crate) fn reason_to_skip(test: &Test, solution: &Description) -> Option<Skip
         return Some(reason);
     }
     let reason = match test.name {
-        "2X::kill_ends_threads" if !solution.has_kill => "this Raft has no `Kill`",
+        "2X::kill_ends_threads" if !solution.has_kill => "MIT's tests call no `Kill` of this Raft",
         "1A::many_clerks" | "3X::steady_memory" | "4X::steady_memory" => {
             "the lab cannot measure Go's heap"
         }

@@ -73,10 +73,10 @@ fn edition_2026_is_never_killed_and_has_its_limit_in_a_flag() {
         .edit("limit: limit", "limit: tester.MaxRaftState")
         .edit("Kill() {}", "Kill() { panic(\"killed\") }")
         .edit("rf.stopped = true", "panic(\"killed\")")
-        .run("TestRestartSubmit4A TestSnapshot4C TestSnapshotSize4C")
+        .run("TestPersist13C TestRestartSubmit4A TestSnapshot4C TestSnapshotSize4C")
         .passes()
         .says("the edition of 2026")
-        .says("in 3 runs");
+        .says("in 4 runs");
 }
 
 #[test]
