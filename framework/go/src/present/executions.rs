@@ -82,7 +82,9 @@ impl Executions {
         let (known_id, first) = self.order[&known];
         let violation = Violation::new(
             Breach::STATE_MACHINES_DIFFER,
-            format!("operation {known_id} to raise each counter to {known}, as on server {first}"),
+            format!(
+                "operation {known_id} to raise each counter to {known}, as it first did on server {first}"
+            ),
             format!("on server {server}, operation {id} has raised it to {count}"),
         );
         Err(self.explain(violation.by(Act::Now(server)), seen))

@@ -48,7 +48,9 @@ impl LabOnly {
             Self::OldSnapshotIndex => {
                 "in MIT's tests, `Snapshot` gets an old index only in a rare race with InstallSnapshot"
             }
-            Self::AfterKill => "MIT's tests do not look at a server after `Kill`",
+            Self::AfterKill => {
+                "MIT's tests check neither the role nor the goroutines of a killed server"
+            }
             Self::DuplicateRequests => {
                 "MIT's network never delivers a request twice, although a real one can"
             }
