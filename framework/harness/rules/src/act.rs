@@ -1,4 +1,4 @@
-//! What a server did to break a rule.
+//! The acts by which a server breaks a rule.
 
 use std::time::Duration;
 

@@ -106,7 +106,7 @@ breaches! {
         hint "register the waiter before the result can arrive: hold your lock from `start` until then";
     SUBMIT_GIVES_UP: Limit + own_limit, suggests ["K2"], follows Actor,
         "`Submit` gives up too soon",
-        hint "wait until the entry is applied or the leadership is lost; unlike lab 3, MIT's `rsm` allows no short timeout";
+        hint "wait until the entry is applied or the leadership is lost: MIT's `rsm` allows no short timeout";
     SUBMIT_HANGS: Limit, suggests ["K2", "C4"], follows Actor,
         "`Submit` does not succeed or return", family HANG;
     STATE_MACHINES_DIFFER: Harm, suggests ["K8", "N8", "K5", "C3"], follows Nothing,
