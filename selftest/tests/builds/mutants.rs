@@ -128,7 +128,7 @@ fn a_mutant_runs_no_scenario_of_a_student() {
 fn a_witness_shows_its_latent_violation_and_its_harm() {
     let out = grade(&["mutants", "--witnesses", "C1a", "--seeds", "100"]);
     assert!(out.contains("latent  COMMIT_OF_OLD_TERM"), "{out}");
-    assert!(out.contains("harm    two servers apply different commands"), "{out}");
+    assert!(out.contains("harm    two different commands are applied"), "{out}");
 }
 
 #[test]

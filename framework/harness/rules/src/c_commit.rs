@@ -41,7 +41,7 @@ breaches! {
     COMMITTED_BY_MINORITY: Harm, suggests ["C2", "E7", "C3"], follows Actor,
         "a command is applied that no leader can have committed";
     DIFFERENT_COMMANDS: Harm, fits ["C2", "C1", "A2", "A4", "A5", "E6", "E7", "P1"], follows Actor,
-        "two servers apply different commands at one index";
+        "two different commands are applied at one index";
     OTHER_THAN_SCRIPTED: Harm, fits ["A2", "A4", "A5", "A1", "A6", "N5", "P1"], follows Actor,
         "a server applies another command than its scripted leaders commit";
     OUT_OF_ORDER: Harm, proves ["C3", "S2", "N8", "N3"], follows Actor,
