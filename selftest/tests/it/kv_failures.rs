@@ -12,6 +12,7 @@ use lab_runner::TestRun;
 use lab_tests::{Submission, TESTS};
 use labapi::KvClerk;
 use labrpc::ClientEnd;
+use labrt::time::{Duration, Instant};
 use labrt_host::RunConfig;
 
 fn run<M: Bug>(name: &str, seed: u64) -> TestRun {
@@ -150,6 +151,43 @@ fn a_hang_shows_whom_the_client_has_asked_and_what_it_got() {
         assert!(run.text().contains(text), "{text}: {}", run.text());
     }
     assert!(run.guesses().len() <= 3, "{}", run.text());
+}
+
+/// A clerk that panics if a leader that it knows takes `MS` milliseconds for an append.
+struct Impatient<const MS: u64>(kvraft::Clerk);
+
+impl<const MS: u64> KvClerk for Impatient<MS> {
+    fn make(servers: Vec<ClientEnd>) -> Self {
+        Self(KvClerk::make(servers))
+    }
+
+    fn get(&mut self, key: &str) -> String {
+        self.0.get(key)
+    }
+
+    // Each client of the test begins with a put, which finds the leader.
+    fn put(&mut self, key: &str, value: &str) {
+        self.0.put(key, value);
+    }
+
+    fn append(&mut self, key: &str, value: &str) {
+        let begin = Instant::now();
+        self.0.append(key, value);
+        assert!(begin.elapsed() < Duration::from_millis(MS), "the timeout has expired");
+    }
+}
+
+#[test]
+fn other_clients_do_not_make_a_short_timeout_of_a_clerk_expire() {
+    fn run<const MS: u64>() -> TestRun {
+        let test = TESTS.iter().find(|test| test.name == "3A::concurrent");
+        let submission =
+            Submission::of::<raft::Raft>().with_kv::<kvraft::KvServer, Impatient<MS>>();
+        run_test(test.expect("a test of the table"), submission, &RunConfig::virtual_time(7))
+    }
+    let [short, too_short] = [run::<30>(), run::<4>()];
+    assert_eq!(short.verdict(), Verdict::Pass, "{}", short.text());
+    assert!(too_short.text().contains("the timeout has expired"), "{}", too_short.text());
 }
 
 #[test]

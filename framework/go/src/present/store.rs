@@ -77,6 +77,8 @@ impl Store {
         pause_ms: u64,
         stop: &Flag,
     ) -> Pending<VersionedClient> {
+        // An update is two operations.
+        let pause_ms = pause_ms + 2 * self.client_pause().as_millis() as u64;
         let cluster = self.cluster.clone();
         let keys = keys.to_vec();
         let stop = stop.clone();

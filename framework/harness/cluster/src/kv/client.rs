@@ -8,6 +8,8 @@ use lab_messages::Party;
 use labapi::{KvClerk, ShardKvClerk};
 use labrpc::ClientEnd;
 use labrpc_host::Stage;
+use labrt::thread;
+use labrt::time::Duration;
 use labrt_host::{Machine, now};
 use rand::seq::SliceRandom;
 
@@ -23,6 +25,8 @@ pub struct Client {
     machine: Machine,
     /// `None` only during an operation.
     clerk: Option<Clerk>,
+    /// The longest pause after an operation.
+    pause: Duration,
     pub(crate) world: Arc<World>,
 }
 
@@ -86,7 +90,8 @@ impl KvCluster {
         let make_clerk = self.shared.kind.submission.make_clerk;
         let clerk = self.construct(&machine, move || make_clerk(ends));
         self.connect_client(number, to);
-        Client::new(self.shared.world.clone(), number, machine, Clerk::Kv(clerk))
+        let client = Client::new(self.shared.world.clone(), number, machine, Clerk::Kv(clerk));
+        Client { pause: self.client_pause(), ..client }
     }
 
     /// Adds a client that reaches no server yet. Returns its number and its machine, and an end for
@@ -125,7 +130,7 @@ impl KvCluster {
 
 impl Client {
     pub(crate) fn new(world: Arc<World>, number: usize, machine: Machine, clerk: Clerk) -> Self {
-        Self { number, machine, clerk: Some(clerk), world }
+        Self { number, machine, clerk: Some(clerk), pause: Duration::ZERO, world }
     }
 
     /// Reads the value of `key`.
@@ -179,6 +184,9 @@ impl Client {
         let read = read.filter(|value| is_judged(value));
         self.world.history.lock().end(number, read.clone(), now());
         self.clerk = Some(clerk);
+        if !self.pause.is_zero() {
+            thread::sleep(self.world.random(Duration::ZERO..=self.pause));
+        }
         read
     }
 }

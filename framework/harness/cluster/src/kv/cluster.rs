@@ -19,10 +19,8 @@ use crate::submission::KvSubmission;
 const LATENCY_MIN: Duration = Duration::from_micros(500);
 const LATENCY_MAX: Duration = Duration::from_millis(2);
 
-/// How many times slower the messages of clients are if the servers make no snapshots. In a
-/// reliable network, these messages also take longer the more clients there are. Both keep the
-/// number of operations close to that of the classic battery, where clients share one machine, and
-/// where a server without snapshots saves a growing log.
+/// How many times slower the messages of clients are if the servers make no snapshots. That keeps the
+/// number of operations close to that of the classic battery, where such a server saves a growing log.
 const SLOWER_WITHOUT_SNAPSHOTS: u32 = 4;
 
 /// The key that a client of [`KvSetup::run`] works on.
@@ -77,6 +75,7 @@ pub type KvCluster = Group<Kv>;
 pub struct Kv {
     pub(super) submission: KvSubmission,
     pub(super) client_latency: Option<Delay>,
+    client_pause: Duration,
     make_server: Arc<MakeServer>,
     snapshot_above: Option<usize>,
 }
@@ -107,6 +106,16 @@ impl GroupKind for Kv {
 
     fn kill(server: &dyn KvServer) {
         server.kill();
+    }
+}
+
+impl KvCluster {
+    /// The longest pause of a client after an operation. In the classic battery, the clients share one
+    /// machine, so on average each waits here for one round trip of every other. The wait is outside
+    /// the clerk, because slower messages would make a short timeout of a correct clerk expire.
+    #[doc(hidden)]
+    pub fn client_pause(&self) -> Duration {
+        self.shared.kind.client_pause
     }
 }
 
@@ -145,13 +154,13 @@ impl Lab {
         }
         let submission = self.submitted_kv();
         let is_modelled = clock() == Some(Clock::Virtual) && setup.net == Net::Reliable;
-        let client_latency = is_modelled.then(|| {
-            let times =
-                setup.clients * setup.snapshot_above.map_or(SLOWER_WITHOUT_SNAPSHOTS, |_| 1);
-            Delay::uniform(LATENCY_MIN * times, LATENCY_MAX * times)
-        });
-        let kv =
-            Kv { submission, client_latency, make_server, snapshot_above: setup.snapshot_above };
+        let KvSetup { snapshot_above, clients, .. } = setup;
+        let times = snapshot_above.map_or(SLOWER_WITHOUT_SNAPSHOTS, |_| 1);
+        let (min, max) = (LATENCY_MIN * times, LATENCY_MAX * times);
+        let client_latency = is_modelled.then(|| Delay::uniform(min, max));
+        let other_clients = if is_modelled { clients.saturating_sub(1) } else { 0 };
+        let client_pause = 2 * other_clients * (min + max);
+        let kv = Kv { submission, client_latency, client_pause, make_server, snapshot_above };
         // The harness cannot see when the service makes a snapshot.
         let cluster = self.add_group(kv, label, setup.servers, SnapshotSource::Submission);
         cluster.all().for_each(|server| cluster.start_server(server));
