@@ -156,7 +156,8 @@ impl Lab {
         let is_modelled = clock() == Some(Clock::Virtual) && setup.net == Net::Reliable;
         let KvSetup { snapshot_above, clients, .. } = setup;
         let times = snapshot_above.map_or(SLOWER_WITHOUT_SNAPSHOTS, |_| 1);
-        let (min, max) = (LATENCY_MIN * times, LATENCY_MAX * times);
+        let min = LATENCY_MIN * times;
+        let max = LATENCY_MAX * times;
         let client_latency = is_modelled.then(|| Delay::uniform(min, max));
         let other_clients = if is_modelled { clients.saturating_sub(1) } else { 0 };
         let client_pause = 2 * other_clients * (min + max);
