@@ -25,7 +25,7 @@ pub struct Client {
     machine: Machine,
     /// `None` only during an operation.
     clerk: Option<Clerk>,
-    /// The longest pause after an operation.
+    /// The longest pause before an operation.
     pause: Duration,
     pub(crate) world: Arc<World>,
 }
@@ -165,6 +165,10 @@ impl Client {
         asked: KvInput,
         is_judged: fn(&str) -> bool,
     ) -> Option<String> {
+        // The pause comes first, because the diagnosis blames the answer that has just arrived.
+        if !self.pause.is_zero() {
+            thread::sleep(self.world.random(Duration::ZERO..=self.pause));
+        }
         let mut clerk = self.clerk.take().expect("a client does one operation at a time");
         self.world.referee().emit(|| Event::Calls(self.number, ClientRequest::Kv(asked.clone())));
         let number = self.world.history.lock().call(self.number, asked.clone(), now());
@@ -184,9 +188,6 @@ impl Client {
         let read = read.filter(|value| is_judged(value));
         self.world.history.lock().end(number, read.clone(), now());
         self.clerk = Some(clerk);
-        if !self.pause.is_zero() {
-            thread::sleep(self.world.random(Duration::ZERO..=self.pause));
-        }
         read
     }
 }

@@ -110,7 +110,7 @@ impl GroupKind for Kv {
 }
 
 impl KvCluster {
-    /// The longest pause of a client after an operation. In the classic battery, the clients share one
+    /// The longest pause of a client before an operation. In the classic battery, the clients share one
     /// machine, so on average each waits here for one round trip of every other. The wait is outside
     /// the clerk, because slower messages would make a short timeout of a correct clerk expire.
     #[doc(hidden)]
