@@ -5,6 +5,7 @@ use std::sync::LazyLock;
 use lab_harness::rules::LabOnly;
 use lab_tests::{TESTS, Test};
 
+use crate::basic_agree::with_exact_indexes;
 use crate::build::Package;
 use crate::present;
 
@@ -18,10 +19,14 @@ const PRESENT: u32 = 2025;
 /// The folders of the labs that the battery cannot run in Go.
 const UNTESTED: [&str; 2] = ["mr", "kvsrv"];
 
+/// The tests of the earlier editions, whose labs are those of the battery.
+static EARLIER_TESTS: LazyLock<Vec<Test>> =
+    LazyLock::new(|| TESTS.iter().map(with_exact_indexes).collect());
+
 /// The tests of the present editions, which have replicated services of their own.
 static PRESENT_TESTS: LazyLock<Vec<Test>> = LazyLock::new(|| {
     let labs = |digits: &[char]| {
-        Vec::from_iter(TESTS.iter().filter(|it| it.part.starts_with(digits)).copied())
+        Vec::from_iter(EARLIER_TESTS.iter().filter(|it| it.part.starts_with(digits)).copied())
     };
     let mut own = [present::RSM, present::KVRAFT1].concat();
     own.sort_by_key(|test| ["3S", "3A", "3B", "3X", "3R"].iter().position(|it| *it == test.part));
@@ -46,7 +51,7 @@ const ADDED: [(&str, u32); 11] = [
 impl Edition {
     /// All tests that this edition can name, in the order of their parts.
     pub(crate) fn tests(self) -> &'static [Test] {
-        if self.0 < PRESENT { TESTS } else { &PRESENT_TESTS }
+        if self.0 < PRESENT { &EARLIER_TESTS } else { &PRESENT_TESTS }
     }
 
     /// The same tests, part by part.

@@ -4,13 +4,14 @@
 //! 2. `wasm` runs that program step by step, and `adapter` presents it as a submission.
 //! 3. `fields` finds the fields of the Raft paper in the solution's messages.
 //! 4. `run` chooses the tests, and starts this executable as a worker process for each run.
-//!    `present` has the tests that exist only for Go.
+//!    `present` and `basic_agree` have the tests that exist only for Go.
 //! 5. `report` groups the failures, and replaces the Rust names in them with Go names.
 //!
 //! `command` drives these steps. The *host* is this program, and the *guest* is the Go code inside
 //! wasm. `docs/design/go.md` explains the design.
 
 mod adapter;
+mod basic_agree;
 mod build;
 mod cli;
 mod command;

@@ -27,6 +27,21 @@ fn in_store(statement: &str) -> Output {
 }
 
 #[test]
+fn a_no_op_entry_fails_only_the_port_that_expects_mits_indexes() {
+    let solution = Solution::correct().edit(
+        "\tgo func(term int)",
+        "rf.log = append(rf.log, Entry{rf.currentTerm, nil}); rf.persist(); go func(term int)",
+    );
+    solution
+        .run("2B")
+        .exits(1)
+        .says("at index 1, as MIT's tests require")
+        .says("at index 2, after a no-op entry")
+        .says("tests   2B::basic_agree (TestBasicAgree2B)\n")
+        .says("result  1 bug and 0 risks");
+}
+
+#[test]
 fn an_entry_of_an_old_term_is_committed_by_counting() {
     with_bug(" && rf.termAt(index) == rf.currentTerm;", ";", "figure8_steps")
         .says("(rule C1)")
