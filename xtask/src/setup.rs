@@ -184,7 +184,10 @@ impl Tool {
             }
             Tool::Go(_) => self.prefix().join("bin/go").exists(),
             Tool::NodeModules => succeeds(cmd!(sh, "cmp {NPM_LOCK} {NPM_STAMP}")),
-            Tool::Nightly => succeeds(cmd!(sh, "rustup run nightly rustc --version")),
+            Tool::Nightly => {
+                let version = cmd!(sh, "rustup run nightly rustc --version").ignore_stderr().read();
+                version.is_ok_and(|it| can_build_the_lab(&it))
+            }
             Tool::Binfmt => sh.path_exists(format!("{BINFMT}/qemu-aarch64")),
         }
     }
@@ -275,6 +278,12 @@ fn has_version(program: Cmd<'_>, version: &str) -> bool {
     output.is_ok_and(|it| it.split(' ').any(|word| word == version))
 }
 
+/// Whether the Rust with this output of `rustc --version` is new enough.
+fn can_build_the_lab(version: &str) -> bool {
+    let minor = |text: &str| text.split('.').nth(1).and_then(|it| it.parse::<u32>().ok());
+    minor(version) >= minor(env!("CARGO_PKG_RUST_VERSION"))
+}
+
 fn is_on_path(sh: &Shell, program: &str) -> bool {
     let path = sh.var_os("PATH").unwrap_or_default();
     env::split_paths(&path).any(|folder| folder.join(program).is_file())
@@ -283,6 +292,14 @@ fn is_on_path(sh: &Shell, program: &str) -> bool {
 #[cfg(all(test, unix))]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_nightly_toolchain_counts_unless_it_is_older_than_the_lab_needs() {
+        let nightly = |version| format!("rustc {version}.0-nightly (e50aa6fba 2026-05-19)");
+        assert!(can_build_the_lab(&nightly(env!("CARGO_PKG_RUST_VERSION"))));
+        assert!(can_build_the_lab(&nightly("1.1000")));
+        assert!(!can_build_the_lab(&nightly("1.97")));
+    }
 
     #[test]
     fn a_missing_tool_is_named_with_the_command_that_installs_it() -> Result<()> {
