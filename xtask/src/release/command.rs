@@ -1,7 +1,5 @@
 //! The command line of `cargo xtask release`, which runs the steps and then publishes the figures.
 
-use std::path::PathBuf;
-
 use anyhow::Result;
 use xshell::Shell;
 
@@ -21,10 +19,6 @@ pub(crate) struct Args {
     /// and no page. Without names, it runs the steps that have not passed yet, and then writes
     /// the figures
     steps: Vec<String>,
-    /// The folder with a record of each passed step, from the project's root. To continue on another
-    /// machine, copy it there
-    #[arg(long, value_name = "FOLDER", default_value = "target/passed")]
-    records: PathBuf,
     /// Forget all earlier results first
     #[arg(long, conflicts_with = "steps")]
     fresh: bool,
@@ -41,7 +35,7 @@ pub(crate) struct Args {
 
 impl Args {
     pub(crate) fn run(&self, sh: &Shell) -> Result<()> {
-        let progress = Progress::new(sh, &self.records);
+        let progress = Progress::new(sh);
         if self.render {
             return Published::read(sh)?.write(sh);
         }
@@ -49,7 +43,7 @@ impl Args {
             return progress.print(STEPS);
         }
         if self.fresh {
-            progress.forget(STEPS)?;
+            progress.forget()?;
             sh.remove_path(FOLDER)?;
             sh.remove_path("target/reports")?;
             sh.remove_path("target/bench")?;

@@ -1,11 +1,10 @@
 //! Runs the steps of a release, and remembers those that passed.
 //!
-//! A release takes many hours. Each step has a file of its own, so the records of several machines can be
-//! copied into one folder.
+//! A release takes many hours, so its records belong in git: they outlive the build folder and the
+//! machine. Each step has a file of its own, so the records of several machines merge without a conflict.
 
 use std::collections::BTreeMap;
 use std::env::consts;
-use std::path::{Path, PathBuf};
 use std::time::Instant;
 
 use anyhow::{Context, Result, ensure};
@@ -17,6 +16,9 @@ use crate::figures::{Figures, Measurement, Published};
 use crate::shell::{find, read_json};
 use crate::steps;
 
+/// Each version has its own folder in it, so that results never carry over to another version.
+const RECORDS: &str = "xtask/passed";
+
 /// The record of a step that has passed.
 #[derive(Serialize, Deserialize)]
 struct Passed {
@@ -25,33 +27,25 @@ struct Passed {
     measurement: Measurement,
 }
 
-/// A folder with a record for each step that has passed.
+/// The records of the steps that have passed.
 pub(super) struct Progress<'a> {
     sh: &'a Shell,
-    records: &'a Path,
 }
 
 impl<'a> Progress<'a> {
-    pub(super) fn new(sh: &'a Shell, records: &'a Path) -> Self {
-        Progress { sh, records }
+    pub(super) fn new(sh: &'a Shell) -> Self {
+        Progress { sh }
     }
 
-    /// Deletes the records of these steps. It leaves the folder, because the user may have chosen
-    /// one with other files.
-    pub(super) fn forget(&self, all: &[Step]) -> Result<()> {
-        Ok(all.iter().try_for_each(|step| self.sh.remove_path(self.file(step)))?)
-    }
-
-    /// The path of a step's record. Each version has its own folder, so that results never carry
-    /// over to another version.
-    fn file(&self, step: &Step) -> PathBuf {
-        self.records.join(env!("CARGO_PKG_VERSION")).join(step.name.replace("::", ".") + ".json")
+    /// Deletes all records, including those of earlier versions.
+    pub(super) fn forget(&self) -> Result<()> {
+        Ok(self.sh.remove_path(RECORDS)?)
     }
 
     /// The record of a step, if it has passed. A record that an interruption left incomplete counts
     /// as missing, so its step runs again.
     fn passed(&self, step: &Step) -> Option<Passed> {
-        read_json(self.sh, self.file(step)).ok()
+        read_json(self.sh, file(step)).ok()
     }
 
     /// Runs the named steps, or else those that have not passed.
@@ -60,9 +54,8 @@ impl<'a> Progress<'a> {
         selected.retain(|step| !names.is_empty() || self.passed(step).is_none());
         // Delete the old records first, so that they do not count if a step now fails or is
         // interrupted.
-        selected.iter().try_for_each(|step| self.sh.remove_path(self.file(step)))?;
-        let command = format!("release --records {:?}", self.records);
-        steps::run_all(&command, &selected, |step| self.run_step(step))
+        selected.iter().try_for_each(|step| self.sh.remove_path(file(step)))?;
+        steps::run_all("release", &selected, |step| self.run_step(step))
     }
 
     fn run_step(&self, step: &Step) -> Result<()> {
@@ -79,7 +72,7 @@ impl<'a> Progress<'a> {
         ensure!(framework(sh)? == before, "the framework changed during this step");
         let measurement = Measurement { framework: before, machine: machine(sh)?, figures };
         let record = serde_json::to_string_pretty(&Passed { commit, seconds, measurement })? + "\n";
-        Ok(sh.write_file(self.file(step), record)?)
+        Ok(sh.write_file(file(step), record)?)
     }
 
     /// Fails if the project has changed since any step passed.
@@ -129,11 +122,18 @@ impl<'a> Progress<'a> {
     }
 }
 
-/// The hash of the last commit, and a checksum of the uncommitted changes if there are any.
+fn file(step: &Step) -> String {
+    format!("{RECORDS}/{}/{}.json", env!("CARGO_PKG_VERSION"), step.name.replace("::", "."))
+}
+
+/// The hash of the last commit that changed the project, and a checksum of the uncommitted changes if
+/// there are any. Changes of the records do not count.
 fn commit(sh: &Shell) -> Result<String> {
+    let project = &format!(":(exclude){RECORDS}");
+    let hash = cmd!(sh, "git rev-list -1 HEAD -- {project}").read()?;
     // Cut the hash here: the length of git's own abbreviation depends on the objects in the clone.
-    let head = cmd!(sh, "git rev-parse HEAD").read()?.chars().take(8).collect();
-    let diff = cmd!(sh, "git diff --full-index HEAD").output()?.stdout;
+    let head = hash.chars().take(8).collect();
+    let diff = cmd!(sh, "git diff --full-index HEAD -- {project}").output()?.stdout;
     Ok(if diff.is_empty() { head } else { format!("{head}+{:08x}", crc32fast::hash(&diff)) })
 }
 
@@ -154,16 +154,14 @@ mod tests {
 
     use super::*;
 
-    const RECORDS: &str = "../records";
-
-    /// Two steps, each of which passes if its file exists.
+    /// Two steps, each of which passes if its file exists next to the project.
     const STEPS: &[Step] = &[
-        Step::new("a::check", "", Action::Check(|sh| Ok(sh.read_file("check").map(drop)?))),
+        Step::new("a::check", "", Action::Check(|sh| Ok(sh.read_file("../check").map(drop)?))),
         Step::new(
             "a::measure",
             "",
             Action::Measure(|sh, figures| {
-                figures.fact("the file", sh.read_file("measure")?);
+                figures.fact("the file", sh.read_file("../measure")?);
                 Ok(())
             }),
         ),
@@ -185,28 +183,31 @@ mod tests {
     }
 
     #[test]
-    fn a_clone_with_a_copy_of_the_records_continues_until_the_project_changes() -> Result<()> {
+    fn a_clone_continues_from_committed_records_until_the_project_changes() -> Result<()> {
         let folder = tempfile::tempdir()?;
         let first = &project(&folder)?;
-        first.write_file("measure", "first")?;
-        Progress::new(first, Path::new(RECORDS)).run(STEPS, &["a::measure".to_owned()])?;
+        first.write_file("../measure", "first")?;
+        Progress::new(first).run(STEPS, &["a::measure".to_owned()])?;
+        commit_all(first)?;
         cmd!(first, "git clone -q . ../clone").run()?;
-        cmd!(first, "cp -r {RECORDS} ../copied").run()?;
 
         let second = &crate::shell::at(first, "../clone");
-        let progress = Progress::new(second, Path::new("../copied"));
+        let progress = Progress::new(second);
         progress.ensure_none_is_older(STEPS)?;
-        second.write_file("check", "")?;
+        second.write_file("../check", "")?;
+        second.write_file("../measure", "second")?;
         progress.run(STEPS, &[])?;
         let figures = serde_json::to_string(&progress.figures(STEPS)?)?;
         assert!(figures.contains("first"), "{figures}");
 
+        // This changes a committed record, which is no change of the project either.
+        progress.run(STEPS, &["a::measure".to_owned()])?;
+        progress.ensure_none_is_older(STEPS)?;
+
+        second.write_file("README.md", "")?;
         commit_all(second)?;
-        assert!(progress.ensure_none_is_older(STEPS).is_err(), "the commit adds the file `check`");
-        let other_file = progress.file(&STEPS[1]).with_file_name("notes.txt");
-        second.write_file(&other_file, "")?;
-        progress.forget(STEPS)?;
-        assert!(second.path_exists(other_file), "it is no record");
+        assert!(progress.ensure_none_is_older(STEPS).is_err(), "the commit adds a file");
+        progress.forget()?;
         assert!(progress.passed(&STEPS[1]).is_none(), "the records are gone");
         Ok(())
     }
@@ -215,30 +216,30 @@ mod tests {
     fn a_release_resumes_and_has_figures_only_while_every_step_has_passed() -> Result<()> {
         let folder = tempfile::tempdir()?;
         let sh = &project(&folder)?;
-        let progress = Progress::new(sh, Path::new(RECORDS));
+        let progress = Progress::new(sh);
         let figures = || match progress.figures(STEPS) {
             Ok(figures) => serde_json::to_string(&figures).expect("JSON"),
             Err(error) => error.to_string(),
         };
 
-        sh.write_file("measure", "first")?;
+        sh.write_file("../measure", "first")?;
         let error = progress.run(STEPS, &[]).expect_err("the check fails").to_string();
-        assert!(error.ends_with("release --records \"../records\" a::check"), "{error}");
+        assert!(error.ends_with("release a::check"), "{error}");
         assert_eq!(figures(), "a::check has not passed");
 
-        sh.write_file("check", "")?;
-        sh.write_file("measure", "second")?;
+        sh.write_file("../check", "")?;
+        sh.write_file("../measure", "second")?;
         progress.run(STEPS, &[])?;
         assert!(figures().contains("first") && figures().contains("1a2b"), "{}", figures());
         progress.run(STEPS, &["a::measure".to_owned()])?;
         assert!(figures().contains("second"), "a named step runs again");
 
         progress.ensure_none_is_older(STEPS)?;
-        cmd!(sh, "git add measure").run()?;
+        sh.write_file("grade.sh", "echo 'raftlab 9.9.9 (1a2b)' # edited")?;
         let error = progress.ensure_none_is_older(STEPS).expect_err("the project has changed");
         assert!(error.to_string().contains("passed: a::check a::measure"), "{error}");
 
-        sh.remove_path("check")?;
+        sh.remove_path("../check")?;
         assert!(progress.run(STEPS, &["a".to_owned()]).is_err(), "the check fails again");
         assert_eq!(figures(), "a::check has not passed");
         Ok(())
