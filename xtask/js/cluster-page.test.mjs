@@ -22,6 +22,18 @@ function start(t, size, port) {
   return cluster;
 }
 
+/**
+ * How an element is drawn. The page replaces a row that changes, and a replaced element has no layout,
+ * so this finds the element again if that happens before it is measured.
+ * @param {import("playwright-core").Locator} locator
+ */
+async function drawn(locator) {
+  const layout = await locator.evaluate(it => it.isConnected && {
+    left: it.getBoundingClientRect().left, isWhole: it.scrollWidth <= it.clientWidth, text: it.innerText,
+  });
+  return layout || drawn(locator);
+}
+
 const PROJECTOR = { width: 1280, height: 720 };
 
 /**
@@ -204,12 +216,12 @@ test("the page of a cluster", { timeout: 180_000 }, async t => {
 test("the page shows what happened, in its order and as it was typed", { timeout: 180_000 }, async t => {
   const { cluster, address, page, card, press, shows, leader, operate, insist } = await open(t, 3);
   const operations = page.locator("#operations tr");
-  const left = async locator => (await locator.boundingBox()).x;
+  const left = async locator => (await drawn(locator)).left;
 
   await t.test("a short entry is shown whole", async () => {
     await insist(await leader(), "Put", "greeting", "hello");
     const text = page.locator(".committed span", { hasText: "Put greeting hello" }).first();
-    assert.ok(await text.evaluate(it => it.scrollWidth <= it.clientWidth));
+    assert.ok((await drawn(text)).isWhole);
   });
 
   await t.test("the operations of all servers keep their order after a reload", async () => {
@@ -221,7 +233,10 @@ test("the page shows what happened, in its order and as it was typed", { timeout
 
   await t.test("spaces stay, and a right-to-left key comes before its value", async () => {
     await insist("0", "Put", "a  b", "1");
-    for (const table of ["#operations", "#logs"]) assert.match(await page.locator(`${table} bdi`, { hasText: "a b" }).first().innerText(), /a {2}b/);
+    for (const table of ["#operations", "#logs"]) {
+      const key = await drawn(page.locator(`${table} bdi`, { hasText: "a b" }).first());
+      assert.match(key.text, /a {2}b/);
+    }
     await insist("0", "Put", "שלום", "123");
     for (const place of ["#answer", "#operations", "#logs"]) {
       const word = text => page.locator(`${place} bdi`, { hasText: text }).first();
