@@ -74,11 +74,18 @@ fn kill_after(grade: Cmd<'_>, delay: Duration) -> Result<bool> {
 fn compare(sh: &Shell, folder: &Path) -> Result<()> {
     cmd!(sh, "diff {folder}/whole/scores.csv {folder}/killed/scores.csv").run()?;
     let list = |name: &str| cmd!(sh, "find {folder}/{name} -printf").arg("%P\n").read();
-    let whole = list("whole")?;
-    let killed = list("killed")?;
-    let different =
-        &whole.lines().collect::<BTreeSet<_>>() ^ &killed.lines().collect::<BTreeSet<_>>();
+    compare_files(&list("whole")?, &list("killed")?)
+}
+
+/// Compares two lists of paths. A file in the cache is named by a hash of a log, which has the times
+/// of its grading. So those files are only counted.
+fn compare_files(whole: &str, killed: &str) -> Result<()> {
+    let is_cached = |path: &&str| path.starts_with(".cache/");
+    let (whole_cache, whole): (BTreeSet<_>, _) = whole.lines().partition(is_cached);
+    let (killed_cache, killed): (BTreeSet<_>, _) = killed.lines().partition(is_cached);
+    let different = &whole ^ &killed;
     ensure!(different.is_empty(), "only one of the gradings has {different:?}");
+    ensure!(killed_cache.len() == whole_cache.len(), "the caches have different numbers of files");
     Ok(())
 }
 
@@ -91,4 +98,18 @@ fn check_leftovers(sh: &Shell, folder: &Path) -> Result<()> {
         ensure!(sh.path_exists(format!("/proc/{grader}")), "a grading has left {cgroup}");
     }
     Ok(())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::compare_files;
+
+    #[test]
+    fn only_the_names_in_the_cache_may_differ() {
+        let whole = "scores.csv\n.cache/1a";
+        assert!(compare_files(whole, ".cache/2b\nscores.csv").is_ok());
+        assert!(compare_files(whole, "scores.csv\n.cache/2b\n.cache/3c").is_err());
+        assert!(compare_files(whole, "scores.csv\n.cache/2b\n.journal.json").is_err());
+        assert!(compare_files(whole, ".cache/2b").is_err());
+    }
 }
