@@ -92,7 +92,7 @@ fn plant_two_bugs(lab: &Shell) -> Result<()> {
 
 fn grade(lab: &Shell, arguments: &str) -> Result<Cost> {
     lab.remove_path("../results")?;
-    let flags = "--grading ../tree/tests/grading.toml --seed 1 --out ../results";
+    let flags = "--grading ../tree/tests/grading.toml --out ../results";
     cost(lab, &format!("./grade.sh ../ann.tar {arguments} {flags}"))
 }
 
