@@ -142,14 +142,19 @@ pub(super) fn run_3(bench: &mut Bench<'_>) -> Result<()> {
 }
 
 fn run_parts(bench: &mut Bench<'_>, parts: &str, seeds: u32) -> Result<()> {
-    let [old, _] = hand_outs(bench)?;
-    let list = old.cmd(release_battery(&old)?).args(["--list", "--format", "terse"]);
+    // Not through `compare`, which would restore the solution again, and so repeat a slow build.
+    let labs = hand_outs(bench)?;
+    let [old, _] = &labs;
+    let list = old.cmd(release_battery(old)?).args(["--list", "--format", "terse"]);
     let tests = list.args(parts.split(' ')).read()?.replace(": test", "").replace('\n', " ");
-    compare(bench, &format!("{seeds} seeds of {parts}, in a release build"), 3, |lab| {
+    let costs = alternate_costs(&labs, 3, |lab| {
         let _battery = lab.push_env("BATTERY", release_battery(lab)?);
         let run = format!("\"$BATTERY\" --in-process --seed $seed --exact {tests}");
         cost(lab, &format!("for seed in $(seq {seeds}); do {run}; done"))
-    })
+    })?;
+    let what = format!("{seeds} seeds of {parts}, in a release build");
+    bench.report_cost(&what, costs, Target::NO_WORSE);
+    Ok(())
 }
 
 fn release_battery(lab: &Shell) -> Result<PathBuf> {
