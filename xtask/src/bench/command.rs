@@ -87,3 +87,8 @@ impl Args {
 pub(crate) fn publish(sh: &Shell, group: &str, figures: &mut Figures) -> Result<()> {
     Args::for_group(group).measure(sh, figures).map(drop)
 }
+
+/// Like [`publish`], for a group whose figures only compare the lab with its last release.
+pub(crate) fn print(sh: &Shell, group: &str) -> Result<()> {
+    publish(sh, group, &mut Figures::default())
+}

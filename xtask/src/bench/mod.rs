@@ -15,4 +15,4 @@ mod serve;
 mod state;
 mod stress;
 
-pub(crate) use command::{Args, publish};
+pub(crate) use command::{Args, print, publish};

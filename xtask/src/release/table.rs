@@ -80,13 +80,10 @@ pub(super) const STEPS: &[Step] = &[
         python::reports(sh, "held-out", 1, figures)
     }),
     measure("bench::handout", "builds and gradings", |sh, it| bench::publish(sh, "handout", it)),
-    check("bench::search", "the randomized tests, against the last release", |sh| {
-        bench::publish(sh, "search", &mut Figures::default())
-    }),
-    check("bench::commands", "the manual's other commands, against the last release", |sh| {
-        let groups = ["stress", "commands", "class"];
-        groups.iter().try_for_each(|group| bench::publish(sh, group, &mut Figures::default()))
-    }),
+    check("bench::search", "the randomized tests", |sh| bench::print(sh, "search")),
+    check("bench::stress", "stress runs", |sh| bench::print(sh, "stress")),
+    check("bench::class", "corrections in a class", |sh| bench::print(sh, "class")),
+    check("bench::commands", "the manual's other commands", |sh| bench::print(sh, "commands")),
     measure("bench::lab5", "grading lab 5 costs no more than lab 2", |sh, figures| {
         bench::Args::for_group("lab5").run(sh, figures)
     }),
